@@ -14,6 +14,9 @@ public final class QuorumLevel {
     public static final QuorumLevel QUORUM = new QuorumLevel("quorum", 0);
     public static final QuorumLevel ALL = new QuorumLevel("all", 0);
 
+    /** For reads of one key: a majority, which answers only what it has agreed on. */
+    public static final QuorumLevel LINEARIZABLE = new QuorumLevel("linearizable", 0);
+
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,8}");
 
     private final String text;

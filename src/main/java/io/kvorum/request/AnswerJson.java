@@ -150,6 +150,27 @@ public final class AnswerJson {
                 facts);
     }
 
+    /**
+     * The failure of a write whose condition does not hold.
+     *
+     * @param standing the state of the key that it was held against
+     */
+    public static KvorumException conditionFailed(ReadAnswer standing) {
+        Map<String, Object> facts = new TreeMap<>();
+        Sibling value = onlyValue(standing.versioned());
+        if (value != null) {
+            facts.put("etag", ETags.of(value));
+        }
+        if (standing.versioned().wasWritten()) {
+            facts.put("context", standing.contextOrNull());
+        }
+        return new KvorumException(
+                FailureCode.PRECONDITION_FAILED,
+                (value == null ? "The key has no value" : "The key has a value with the ETag " + ETags.of(value))
+                        + ", so the condition does not hold and nothing was written; read the key and decide anew",
+                facts);
+    }
+
     /** What a read's answer rests on, as facts of a problem document. */
     private static Map<String, Object> evidence(Evidence evidence) {
         Map<String, Object> facts = new LinkedHashMap<>();

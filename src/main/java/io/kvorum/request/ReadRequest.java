@@ -9,6 +9,11 @@ import io.kvorum.quorum.QuorumLevel;
  * @param deadlineNanos on this node's monotonic clock
  */
 public record ReadRequest(String key, RequestOptions options, long deadlineNanos) {
+    /** Whether no later read may show anything older than this one. */
+    public boolean isLinearizable() {
+        return QuorumLevel.LINEARIZABLE.equals(r());
+    }
+
     /** Answers needed, or null for the configured R. */
     public QuorumLevel r() {
         return options.get(RequestFields.R);

@@ -44,6 +44,9 @@ public final class RequestFields {
             (key, name, said) -> RequestRules.keyPart(name, (String) said),
             (key, part) -> part);
 
+    private static final RequestType<ETags> ETAGS = new RequestType<>(
+            Kind.TEXT, "ETags, or `*` for any value", (key, name, said) -> ETags.parse((String) said), (key, tags) -> tags.toString());
+
     public static final RequestField<String> KEY = new RequestField<>(
             "key",
             RequestType.plain(Kind.TEXT, "1 to `limits.keyBytes` bytes of UTF-8"),
@@ -87,6 +90,14 @@ public final class RequestFields {
             Set.of(HEADER, BODY, FORWARD),
             Level.RELEASED,
             "what the client has seen, and so what the write replaces");
+
+    public static final RequestField<ETags> IF_MATCH = new RequestField<>(
+            "ifMatch", ETAGS, Set.of(PUT, DELETE, PATCH), Set.of(HEADER, FORWARD), Level.CONDITIONAL_WRITES,
+            "writes only if the key has such a value");
+
+    public static final RequestField<ETags> IF_NONE_MATCH = new RequestField<>(
+            "ifNoneMatch", ETAGS, Set.of(PUT, DELETE, PATCH), Set.of(HEADER, FORWARD), Level.CONDITIONAL_WRITES,
+            "writes only if the key has no such value");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -197,7 +208,7 @@ public final class RequestFields {
 
     /** All else, which travels as {@link RequestOptions}. */
     private static final List<RequestField<?>> OPTIONS =
-            List.of(CONTEXT, TTL, EXPIRES, W, R, TIMEOUT, RETURN_BODY, RAW, PREFIX, AFTER, LIMIT, VALUES, COUNT);
+            List.of(CONTEXT, IF_MATCH, IF_NONE_MATCH, TTL, EXPIRES, W, R, TIMEOUT, RETURN_BODY, RAW, PREFIX, AFTER, LIMIT, VALUES, COUNT);
 
     private static final List<RequestField<?>> ALL =
             Stream.concat(SUBJECT.stream(), OPTIONS.stream()).toList();

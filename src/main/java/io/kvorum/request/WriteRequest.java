@@ -109,6 +109,18 @@ public record WriteRequest(
         return stored.compareTo(said) > 0 ? stored : said;
     }
 
+    /** Whether it is to be written only if the key is in a certain state. */
+    public boolean isConditional() {
+        return options.get(RequestFields.IF_MATCH) != null || options.get(RequestFields.IF_NONE_MATCH) != null;
+    }
+
+    /** Whether its conditions hold for the key's value, which is null when there is none. */
+    public boolean holdsFor(Sibling valueOrNull) {
+        ETags match = options.get(RequestFields.IF_MATCH);
+        ETags noneMatch = options.get(RequestFields.IF_NONE_MATCH);
+        return (match == null || match.names(valueOrNull)) && (noneMatch == null || !noneMatch.names(valueOrNull));
+    }
+
     /** Whether it deletes the key. */
     public boolean isDelete() {
         return value == null && expiry() == null;

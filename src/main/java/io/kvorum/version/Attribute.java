@@ -20,7 +20,11 @@ public enum Attribute {
      * Beside a key: until when its record is needed although all that it holds has ended, in milliseconds since 1970; see {@link
      * Needed}.
      */
-    NEEDED_UNTIL("neededUntil", Level.LISTS_AND_EXPIRY);
+    NEEDED_UNTIL("neededUntil", Level.LISTS_AND_EXPIRY),
+    /** Beside a key: the replica takes nothing older than this timestamp; see {@link Versioned#promised}. */
+    PROMISED("promised", Level.CONDITIONAL_WRITES),
+    /** That a round wrote the sibling, and no plain write; see {@link Sibling#isOfRound}. */
+    ROUND("round", Level.CONDITIONAL_WRITES);
 
     private final String field;
     private final Level since;

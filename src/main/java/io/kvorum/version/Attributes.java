@@ -37,6 +37,9 @@ public final class Attributes {
     private static final Attributes DOCUMENT = of(Map.of(Attribute.JSON.field(), "true"));
     private static final byte[] NEEDED_UNTIL = Attribute.NEEDED_UNTIL.field().getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] PROMISED = Attribute.PROMISED.field().getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ROUND = Attribute.ROUND.field().getBytes(StandardCharsets.US_ASCII);
+
     private final byte[] fields;
 
     private Attributes(byte[] fields) {
@@ -129,6 +132,25 @@ public final class Attributes {
     /** Whether the value beside them is a JSON document. */
     boolean sayJson() {
         return textOf(JSON, fields, 0, fields.length) >= 0;
+    }
+
+    /** Whether a round wrote the sibling beside them. */
+    boolean sayRound() {
+        return textOf(ROUND, fields, 0, fields.length) >= 0;
+    }
+
+    /** The promise of the key beside them; {@link HybridTimestamp#ZERO} without one, or when its text is no timestamp. */
+    HybridTimestamp promised() {
+        int text = textOf(PROMISED, fields, 0, fields.length);
+        if (text < 0) {
+            return HybridTimestamp.ZERO;
+        }
+        int length = ByteScan.plainEnd(fields, text, fields.length) - text;
+        try {
+            return HybridTimestamp.parse(new String(fields, text, length, StandardCharsets.US_ASCII));
+        } catch (IllegalArgumentException noTimestamp) {
+            return HybridTimestamp.ZERO;
+        }
     }
 
     /** What {@link #fields} gave, among other bytes. */

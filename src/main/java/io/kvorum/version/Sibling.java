@@ -36,6 +36,11 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         return value == null;
     }
 
+    /** Whether a round wrote it. Rounds write one dot again and again, each time with a later timestamp. */
+    public boolean isOfRound() {
+        return attributes.sayRound();
+    }
+
     /** When the value ends, in milliseconds since 1970; {@link Expiry#NEVER_MILLIS} when it lasts. */
     public long expiresMillis() {
         return attributes.isEmpty()

@@ -116,6 +116,16 @@ public final class Versioned {
         return siblings.isEmpty() ? HybridTimestamp.ZERO : siblings.get(0).timestamp();
     }
 
+    /** The replica takes no write that is older than this; {@link HybridTimestamp#ZERO} when it has promised nothing. */
+    public HybridTimestamp promised() {
+        return attributes.promised();
+    }
+
+    /** Whether the key has a promise. Only rounds write such a key. */
+    public boolean isReserved() {
+        return promised().packed() > 0;
+    }
+
     /** Whether a value has ended at this time, which nobody is shown any more. */
     public boolean hasEnded(long nowMillis) {
         for (Sibling sibling : siblings) {
