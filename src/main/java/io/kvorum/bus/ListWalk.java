@@ -29,7 +29,7 @@ public final class ListWalk {
     public ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options) {
         this.bus = bus;
         this.clock = clock;
-        this.options = options;
+        this.options = RequestRules.ofList(options);
         this.timeoutMillis = rules.pageTimeoutMillis(options.get(RequestFields.TIMEOUT));
         this.after = options.get(RequestFields.AFTER);
     }

@@ -111,6 +111,10 @@ final class Answers {
         return expires == null ? null : Instant.parse(expires);
     }
 
+    static String etag(JsonObject answer) {
+        return textOr(answer, "etag", null);
+    }
+
     /** A list that was not asked for values tells only how many bytes each sibling has. */
     private static boolean holdsValues(JsonObject entry) {
         return hasValue(entry)
@@ -138,6 +142,9 @@ final class Answers {
         Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
         if (write && outcome(problem, code, found) == Outcome.UNKNOWN) {
             return new UnknownOutcomeException(failure);
+        }
+        if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
+            return new ConditionFailedException(failure, etag(problem), textOr(problem, "context", null));
         }
         if (found == FailureCode.MEMBER_CONFLICT.status()) {
             return new ConflictException(failure);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** {@link KvClient} over the event bus of one Vert.x; the messages are described at the package. */
 final class EventBusKvClient implements KvClient {
@@ -54,6 +55,11 @@ final class EventBusKvClient implements KvClient {
     public Future<DeleteResult> delete(String key, DeleteOptions options) {
         return Requests.guarded(
                 () -> ask("delete", Messages.delete(key, options), options.timeout(), true, Answers::delete));
+    }
+
+    @Override
+    public Future<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return new Update(this, defaultTimeout, key, change, options).run();
     }
 
     @Override

@@ -16,7 +16,7 @@ public record GetOptions(QuorumLevel r, Duration timeout) {
         KvClientOptions.checkTimeout(timeout);
     }
 
-    /** {@code one}, {@code quorum}, {@code all} or a number. */
+    /** {@code one}, {@code quorum}, {@code all}, {@code linearizable} or a number. */
     public GetOptions r(String level) {
         return new GetOptions(new QuorumLevel(level), timeout);
     }
@@ -24,6 +24,11 @@ public record GetOptions(QuorumLevel r, Duration timeout) {
     /** This many replicas, at least 1. */
     public GetOptions r(int replicas) {
         return new GetOptions(QuorumLevel.of(replicas), timeout);
+    }
+
+    /** Reads what a majority has agreed on, instead of any {@code r}: no later read of this kind shows anything older. */
+    public GetOptions linearizable() {
+        return r("linearizable");
     }
 
     /** The whole request's deadline. */

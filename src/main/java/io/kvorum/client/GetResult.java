@@ -17,7 +17,7 @@ import java.util.NoSuchElementException;
  * @param timestamp of the only version; null when there is none or several
  * @param context the token to hand back with the next write of this key; null when the key was never written
  * @param replicas who answered; null when the answer does not say
- * @param answer the whole answer as it came, a problem document when HTTP found nothing
+ * @param answer the whole answer as it came, with the {@code ETag} of HTTP as its member {@code etag}; a problem document when HTTP found nothing
  */
 public record GetResult(
         String key,
@@ -87,6 +87,11 @@ public record GetResult(
         } catch (DecodeException e) {
             throw new IllegalStateException("The value is no JSON object: use text()", e);
         }
+    }
+
+    /** The ETag of the value, without quotes; null when the key has no value, or several. */
+    public String etag() {
+        return Answers.etag(answer);
     }
 
     /** When the value ends; null when it lasts, and when there are several. */

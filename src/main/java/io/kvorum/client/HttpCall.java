@@ -34,8 +34,18 @@ record HttpCall<T>(
         headers = Map.copyOf(headers);
     }
 
-    /** An answer with its whole body. */
-    record Answer(int status, Buffer body, String requestId) {
+    /**
+     * An answer with its whole body.
+     *
+     * @param etag the header as it came; null when there is none
+     */
+    record Answer(int status, Buffer body, String requestId, String etag) {
+        /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */
+        JsonObject tagged() {
+            String tag = Conditions.etagOf(etag);
+            return tag == null ? json() : json().put("etag", tag);
+        }
+
         /**
          * The body as a JSON object.
          *

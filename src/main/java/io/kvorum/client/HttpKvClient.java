@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** {@link KvClient} over HTTP: says what each operation looks like as a request; {@link HttpExchange} does the rest. */
 final class HttpKvClient implements KvClient {
@@ -44,7 +45,7 @@ final class HttpKvClient implements KvClient {
 
     private static GetResult readAnswer(String key, HttpCall.Answer answer) {
         if (answer.status() == 200 || answer.status() == 300) {
-            return Answers.get(answer.json(), Documents.spelt(answer.body()));
+            return Answers.get(answer.tagged(), Documents.spelt(answer.body()));
         }
         JsonObject problem = answer.problem();
         if (FailureCode.NOT_FOUND.code().equals(problem.getValue("code"))) {
@@ -58,8 +59,7 @@ final class HttpKvClient implements KvClient {
         return Requests.guarded(() -> {
             Requests.checkContext(options.context());
             Map<String, String> query = query(options);
-            Map<String, String> headers = new LinkedHashMap<>();
-            headers.put("Accept", JSON);
+            Map<String, String> headers = headers(options.ifMatch(), options.ifNoneMatch());
             Buffer body = goesAsJson(value, options.context())
                     ? jsonBody(value, options.context(), headers)
                     : rawBody(value, options.context(), headers);
@@ -74,6 +74,19 @@ final class HttpKvClient implements KvClient {
                             answer -> Answers.put(success(answer), Documents.spelt(answer.body()))),
                     options.timeout());
         });
+    }
+
+    /** The headers of a write with these conditions, each of which may be null. */
+    private static Map<String, String> headers(String ifMatch, String ifNoneMatch) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Accept", JSON);
+        if (ifMatch != null) {
+            headers.put("If-Match", ifMatch);
+        }
+        if (ifNoneMatch != null) {
+            headers.put("If-None-Match", ifNoneMatch);
+        }
+        return headers;
     }
 
     private static Map<String, String> query(PutOptions options) {
@@ -105,7 +118,7 @@ final class HttpKvClient implements KvClient {
                             HttpMethod.PATCH,
                             "/kv/" + Keys.encode(key),
                             query,
-                            Map.of("Accept", JSON),
+                            headers(options.ifMatch(), options.ifNoneMatch()),
                             null,
                             true,
                             answer -> Answers.put(success(answer), Documents.spelt(answer.body()))),
@@ -155,8 +168,7 @@ final class HttpKvClient implements KvClient {
     public Future<DeleteResult> delete(String key, DeleteOptions options) {
         return Requests.guarded(() -> {
             Requests.checkContext(options.context());
-            Map<String, String> headers = new LinkedHashMap<>();
-            headers.put("Accept", JSON);
+            Map<String, String> headers = headers(options.ifMatch(), null);
             Buffer body = null;
             if (tooLongForHeader(options.context())) {
                 headers.put("Content-Type", JSON);
@@ -177,6 +189,11 @@ final class HttpKvClient implements KvClient {
                             answer -> Answers.delete(success(answer))),
                     options.timeout());
         });
+    }
+
+    @Override
+    public Future<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return new Update(this, transport.options().timeout(), key, change, options).run();
     }
 
     @Override
@@ -272,7 +289,7 @@ final class HttpKvClient implements KvClient {
         if (answer.status() != 200) {
             throw answer.failure(true);
         }
-        return answer.json();
+        return answer.tagged();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads and writes keys. Callable from any thread; each future completes on the caller's Vert.x context, or on an event
@@ -90,6 +91,66 @@ public interface KvClient {
 
     /** Deletes a key; an absent key is no failure. */
     Future<DeleteResult> delete(String key, DeleteOptions options);
+
+    /** Writes text only if the key has no value; see {@link #putIfAbsent(String, Value)}. */
+    default Future<PutResult> putIfAbsent(String key, String text) {
+        return putIfAbsent(key, Value.text(text));
+    }
+
+    /**
+     * Writes only if the key has no value. Of all who try that at once, at most one succeeds.
+     *
+     * @return fails with {@link ConditionFailedException} when the key has a value
+     */
+    default Future<PutResult> putIfAbsent(String key, Value value) {
+        return put(key, value, PutOptions.DEFAULT.ifAbsent());
+    }
+
+    /** Writes text only if the value is unchanged; see {@link #replace(String, String, Value)}. */
+    default Future<PutResult> replace(String key, String etag, String text) {
+        return replace(key, etag, Value.text(text));
+    }
+
+    /**
+     * Writes only if the value still has the ETag of an earlier answer.
+     *
+     * @return fails with {@link ConditionFailedException} when the key has another value, or none
+     * @throws IllegalArgumentException when the ETag is null, empty or malformed
+     */
+    default Future<PutResult> replace(String key, String etag, Value value) {
+        return put(key, value, PutOptions.DEFAULT.ifMatch(etag));
+    }
+
+    /**
+     * Deletes only if the value still has the ETag of an earlier answer.
+     *
+     * @return fails with {@link ConditionFailedException} when the key has another value, or none
+     * @throws IllegalArgumentException when the ETag is null, empty or malformed
+     */
+    default Future<DeleteResult> remove(String key, String etag) {
+        return delete(key, DeleteOptions.DEFAULT.ifMatch(etag));
+    }
+
+    /** Changes a value atomically, with every default; see {@link #update(String, UnaryOperator, PutOptions)}. */
+    default Future<Value> update(String key, UnaryOperator<Value> change) {
+        return update(key, change, PutOptions.DEFAULT);
+    }
+
+    /**
+     * Changes a value atomically: reads it, and writes what the function makes of it unless somebody else wrote meanwhile. It tries
+     * again after a short random pause, but only when nothing was applied. So the change takes effect at most once.
+     *
+     * @param change gets null when the key has no value. It returns null to delete the key, or its very argument to write nothing. It
+     *     may be called several times, and must not block
+     * @param options without {@code ttl} and {@code expires} the value keeps its end. No attempt begins after {@code timeout}, but one
+     *     that has begun is finished
+     * @return the value afterwards, null for none. Fails with what the function throws, or with the failure of the last attempt. Only
+     *     after an {@link UnknownOutcomeException} may the change have been applied
+     * @throws IllegalArgumentException when the options have a condition
+     */
+    default Future<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return new Update(this, KvClientOptions.DEFAULT_TIMEOUT, key, change, options).run();
+    }
 
     /**
      * Sends many requests together, which takes a fraction of the time that they take one by one. Any number will do: what is too

@@ -19,6 +19,7 @@ final class Messages {
     static JsonObject put(String key, Value value, PutOptions options) {
         JsonObject request = request(key, options.context(), options.timeout()).mergeIn(Requests.value(value));
         putQuorum(request, "w", options.w());
+        putConditions(request, options.ifMatch(), options.ifNoneMatch());
         if (options.returnBody()) {
             request.put("returnBody", true);
         }
@@ -29,6 +30,7 @@ final class Messages {
     static JsonObject expire(String key, PutOptions options) {
         JsonObject request = request(key, null, options.timeout());
         putQuorum(request, "w", options.w());
+        putConditions(request, options.ifMatch(), options.ifNoneMatch());
         if (options.returnBody()) {
             request.put("returnBody", true);
         }
@@ -51,6 +53,7 @@ final class Messages {
     static JsonObject delete(String key, DeleteOptions options) {
         JsonObject request = request(key, options.context(), options.timeout());
         putQuorum(request, "w", options.w());
+        putConditions(request, options.ifMatch(), null);
         return request;
     }
 
@@ -74,6 +77,15 @@ final class Messages {
     private static void putQuorum(JsonObject request, String name, QuorumLevel level) {
         if (level != null) {
             request.put(name, level.text());
+        }
+    }
+
+    private static void putConditions(JsonObject request, String ifMatch, String ifNoneMatch) {
+        if (ifMatch != null) {
+            request.put("ifMatch", ifMatch);
+        }
+        if (ifNoneMatch != null) {
+            request.put("ifNoneMatch", ifNoneMatch);
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param replicas who acknowledged; null when the answer does not say
  * @param siblings what is stored now, when there are several; a single one only when {@link PutOptions#returnBody()} asked
  *     for it, else empty
- * @param answer the whole answer as it came
+ * @param answer the whole answer as it came, with the {@code ETag} of HTTP as its member {@code etag}
  */
 public record PutResult(
         String key,
@@ -28,6 +28,11 @@ public record PutResult(
     public PutResult {
         clock = Map.copyOf(clock);
         siblings = List.copyOf(siblings);
+    }
+
+    /** The ETag of the value that was written, without quotes; null when it has ended already, or is one of several. */
+    public String etag() {
+        return Answers.etag(answer);
     }
 
     /** When the value ends; null when it lasts, and when there are several. */

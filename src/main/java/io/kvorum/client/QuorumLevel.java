@@ -5,10 +5,10 @@ import java.util.Set;
 /**
  * How many replicas must answer a read or acknowledge a write: a number, or a word the node resolves against its own N.
  *
- * @param text {@code one}, {@code quorum}, {@code all} or a number of at least 1
+ * @param text {@code one}, {@code quorum}, {@code all} or a number of at least 1; for a read also {@code linearizable}
  */
 public record QuorumLevel(String text) {
-    private static final Set<String> WORDS = Set.of("one", "quorum", "all");
+    private static final Set<String> WORDS = Set.of("one", "quorum", "all", "linearizable");
     private static final int MAX_DIGITS = 4;
 
     /**
@@ -18,7 +18,7 @@ public record QuorumLevel(String text) {
     public QuorumLevel {
         if (!WORDS.contains(text) && !isPositiveNumber(text)) {
             throw new IllegalArgumentException(
-                    "A quorum is one, quorum, all or a number of at least 1, found \"" + text + "\"");
+                    "A quorum is one, quorum, all or a number of at least 1, found \"" + text + "\"; a read may also be linearizable");
         }
     }
 

@@ -19,12 +19,14 @@
  * base64; one is required</td></tr>
  * <tr><td>{@code contentType}</td><td>put</td><td>stored with text or bytes</td></tr>
  * <tr><td>{@code context}</td><td>put, delete</td><td>the token of an earlier answer: what this write replaces</td></tr>
+ * <tr><td>{@code ifMatch}</td><td>put, delete, patch</td><td>writes only if the value has this {@code etag}</td></tr>
+ * <tr><td>{@code ifNoneMatch}</td><td>put, delete, patch</td><td>{@code *} writes only if the key has no value</td></tr>
  * <tr><td>{@code ttl}</td><td>put, patch</td><td>how long the value lives: {@code 90s}, {@code 10m}, {@code 24h}, or a number of
  * seconds</td></tr>
  * <tr><td>{@code expires}</td><td>put, patch</td><td>the moment at which the value ends, instead of {@code ttl}</td></tr>
  * <tr><td>{@code w}</td><td>put, delete, patch</td><td>acks to wait for: a number, {@code one}, {@code quorum} or
  * {@code all}</td></tr>
- * <tr><td>{@code r}</td><td>get, list</td><td>replicas to ask, likewise</td></tr>
+ * <tr><td>{@code r}</td><td>get, list</td><td>replicas to ask, likewise; for a get also {@code linearizable}</td></tr>
  * <tr><td>{@code timeoutMs}</td><td>all</td><td>the node's deadline in milliseconds; its own default when absent</td></tr>
  * <tr><td>{@code returnBody}</td><td>put, patch</td><td>true to have the stored value in the reply</td></tr>
  * <tr><td>{@code prefix}</td><td>list</td><td>what the keys begin with</td></tr>
@@ -37,7 +39,8 @@
  * <p>The reply has the shape of the HTTP answer's JSON: {@code {"key","value" | "valueBase64",["contentType"],
  * ["expires"],"clock","timestamp","context","replicas"}} for a value, {@code {"key","siblings":[...],"clock","context","replicas"}}
  * for several, {@code {"key","found":false,["context"]}} for none (with the context of a delete that is remembered), and
- * {@code {"key","clock","timestamp","context","replicas"}} for a write. A list is
+ * {@code {"key","clock","timestamp","context","replicas"}} for a write. A reply that shows or writes one value has its
+ * {@code etag} too. A list is
  * answered with {@code {"keys":[{"key","timestamp","bytes",["contentType"],["value" | "valueBase64"]},…],["next"]}}, or with
  * {@code {"count"}}. A failure is a normal reply
  * {@code {"error":{...}}} that holds the problem document HTTP would have answered with: {@code code}, {@code status},
@@ -49,7 +52,7 @@
  * {@code op} ({@code put} when there is none). The reply {@code {"answers":[...]}} has one for each in the same order: what HTTP
  * would have answered, with its {@code status}.
  *
- * <p>Room rule: Vert.x; imports {@code failure}, {@code version}, {@code port} with its clock from {@code runtime}, and the
- * addresses in {@code bus}; nothing of the server.
+ * <p>Room rule: Vert.x; imports {@code failure}, {@code version}, {@code port} with its clock from {@code runtime}, the
+ * addresses in {@code bus}, the ETags of {@code request} and the backoff of {@code cluster}; nothing of the server.
  */
 package io.kvorum.client;

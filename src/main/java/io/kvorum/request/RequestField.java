@@ -36,6 +36,7 @@ public final class RequestField<T> {
     }
 
     private final String name;
+    private final String header;
     private final RequestType<T> type;
     private final Set<Operation> operations;
     private final Set<Place> places;
@@ -49,6 +50,19 @@ public final class RequestField<T> {
             Set<Place> places,
             Level since,
             String description) {
+        this(name, ownHeader(name), type, operations, places, since, description);
+    }
+
+    /** A field for which HTTP has a standard header. */
+    RequestField(
+            String name,
+            String header,
+            RequestType<T> type,
+            Set<Operation> operations,
+            Set<Place> places,
+            Level since,
+            String description) {
+        this.header = header;
         this.since = since;
         this.name = name;
         this.type = type;
@@ -78,6 +92,10 @@ public final class RequestField<T> {
 
     /** The header of HTTP that holds it, for example {@code X-Kvorum-Context}. */
     public String header() {
+        return header;
+    }
+
+    private static String ownHeader(String name) {
         String words = name.replaceAll("([a-z0-9])([A-Z])", "$1-$2");
         return "X-Kvorum-" + Character.toUpperCase(words.charAt(0)) + words.substring(1);
     }

@@ -21,6 +21,7 @@ import io.kvorum.version.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,9 +44,6 @@ public final class RequestFields {
             "at most 1024 bytes of UTF-8",
             (key, name, said) -> RequestRules.keyPart(name, (String) said),
             (key, part) -> part);
-
-    private static final RequestType<ETags> ETAGS = new RequestType<>(
-            Kind.TEXT, "ETags, or `*` for any value", (key, name, said) -> ETags.parse((String) said), (key, tags) -> tags.toString());
 
     public static final RequestField<String> KEY = new RequestField<>(
             "key",
@@ -92,11 +90,21 @@ public final class RequestFields {
             "what the client has seen, and so what the write replaces");
 
     public static final RequestField<ETags> IF_MATCH = new RequestField<>(
-            "ifMatch", ETAGS, Set.of(PUT, DELETE, PATCH), Set.of(HEADER, FORWARD), Level.CONDITIONAL_WRITES,
+            "ifMatch",
+            "If-Match",
+            etags(ETags::ofIfMatch),
+            Set.of(PUT, DELETE, PATCH),
+            Set.of(HEADER, FORWARD),
+            Level.CONDITIONAL_WRITES,
             "writes only if the key has such a value");
 
     public static final RequestField<ETags> IF_NONE_MATCH = new RequestField<>(
-            "ifNoneMatch", ETAGS, Set.of(PUT, DELETE, PATCH), Set.of(HEADER, FORWARD), Level.CONDITIONAL_WRITES,
+            "ifNoneMatch",
+            "If-None-Match",
+            etags(ETags::ofIfNoneMatch),
+            Set.of(PUT, DELETE, PATCH),
+            Set.of(HEADER, FORWARD),
+            Level.CONDITIONAL_WRITES,
             "writes only if the key has no such value");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
@@ -133,7 +141,11 @@ public final class RequestFields {
 
     public static final RequestField<QuorumLevel> R = new RequestField<>(
             "r",
-            QUORUM,
+            new RequestType<>(
+                    Kind.LEVEL,
+                    QUORUM.range() + "; for one key also `linearizable`",
+                    (key, name, said) -> RequestRules.readQuorum(name, (String) said),
+                    QUORUM.writer()),
             Set.of(GET, LIST),
             Set.of(QUERY),
             Level.RELEASED,
@@ -214,6 +226,14 @@ public final class RequestFields {
             Stream.concat(SUBJECT.stream(), OPTIONS.stream()).toList();
 
     private RequestFields() {}
+
+    private static RequestType<ETags> etags(Function<String, ETags> parser) {
+        return new RequestType<>(
+                Kind.TEXT,
+                "an ETag, several with commas between them, or `*` for any value",
+                (key, name, said) -> parser.apply((String) said),
+                (key, tags) -> tags.toString());
+    }
 
     /** Every field, in the order of the documents; unmodifiable. */
     public static List<RequestField<?>> all() {

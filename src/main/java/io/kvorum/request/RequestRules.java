@@ -194,11 +194,44 @@ public final class RequestRules {
         if (text == null) {
             return null;
         }
+        if (isLinearizable(text)) {
+            throw new KvorumException(
+                    FailureCode.INVALID_QUORUM,
+                    "\"" + name + "\" cannot be linearizable, which is for reads; a write is linearizable when it has the"
+                            + " condition If-Match or If-None-Match");
+        }
         try {
             return QuorumLevel.parse(text);
         } catch (IllegalArgumentException e) {
             throw new KvorumException(FailureCode.INVALID_QUORUM, "\"" + name + "\": " + e.getMessage());
         }
+    }
+
+    /** As {@link #quorum}, of a read. */
+    static QuorumLevel readQuorum(String name, String text) {
+        try {
+            return isLinearizable(text) ? QuorumLevel.LINEARIZABLE : quorum(name, text);
+        } catch (KvorumException e) {
+            throw new KvorumException(e.code(), e.getMessage() + "; the read of one key may also be \"linearizable\"");
+        }
+    }
+
+    private static boolean isLinearizable(String text) {
+        return QuorumLevel.LINEARIZABLE.toString().equals(text);
+    }
+
+    /**
+     * The options of a list.
+     *
+     * @throws KvorumException INVALID_QUORUM when they ask for what only the read of one key can do
+     */
+    public static RequestOptions ofList(RequestOptions options) {
+        if (QuorumLevel.LINEARIZABLE.equals(options.get(RequestFields.R))) {
+            throw new KvorumException(
+                    FailureCode.INVALID_QUORUM,
+                    "A list cannot be linearizable, only the read of one key can; list with \"quorum\" or \"all\" as \"r\"");
+        }
+        return options;
     }
 
     /**

@@ -59,7 +59,7 @@ class AnswersTest {
         Buffer overlong = Buffer.buffer("{\"key\":\"k")
                 .appendBytes(new byte[] {(byte) 0xc1, (byte) 0xa1})
                 .appendString("\",\"value\":\"v\"}");
-        HttpCall.Answer answer = new HttpCall.Answer(503, overlong, "id");
+        HttpCall.Answer answer = new HttpCall.Answer(503, overlong, "id", null);
         assertThatThrownBy(answer::json).hasMessageContaining("not valid UTF-8");
         assertThat(answer.failure(true)).isInstanceOf(UnknownOutcomeException.class);
     }

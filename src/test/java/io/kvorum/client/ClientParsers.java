@@ -24,12 +24,12 @@ public final class ClientParsers {
     }
 
     private static JsonObject json(byte[] body) {
-        return new HttpCall.Answer(200, Buffer.buffer(body), "id").json();
+        return new HttpCall.Answer(200, Buffer.buffer(body), "id", null).json();
     }
 
     /** What an answer of this status and body means. */
     public static KvClientException failure(int status, byte[] body, boolean write) {
-        return new HttpCall.Answer(status, Buffer.buffer(body), "id").failure(write);
+        return new HttpCall.Answer(status, Buffer.buffer(body), "id", null).failure(write);
     }
 
     public static String endpoint(String text) {

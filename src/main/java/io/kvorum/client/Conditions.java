@@ -1,0 +1,42 @@
+package io.kvorum.client;
+
+import io.kvorum.failure.KvorumException;
+import io.kvorum.request.ETags;
+import java.util.function.Function;
+
+/** The conditions of writes, as options hold them and nodes read them. */
+final class Conditions {
+    private Conditions() {}
+
+    /** The read of an absent key has no ETag. A write that is given that null must not lose its condition. */
+    static String required(String etag) {
+        if (etag == null) {
+            throw new IllegalArgumentException(
+                    "The ETag is null, as that of a key without a value is; create such a key with putIfAbsent");
+        }
+        return etag;
+    }
+
+    /**
+     * The condition as a header has it; null for null.
+     *
+     * @throws IllegalArgumentException when it is malformed
+     */
+    static String spelt(String text, Function<String, ETags> parser) {
+        try {
+            return text == null ? null : parser.apply(text).toString();
+        } catch (KvorumException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** The tag in the {@code ETag} header of an answer; null when the header is null or holds no single tag. */
+    static String etagOf(String header) {
+        try {
+            ETags named = header == null ? ETags.ANY : ETags.ofIfMatch(header);
+            return named.tags().size() == 1 ? named.tags().get(0) : null;
+        } catch (KvorumException spoiltOnTheWay) {
+            return null;
+        }
+    }
+}
