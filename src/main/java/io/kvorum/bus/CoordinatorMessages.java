@@ -1,5 +1,7 @@
 package io.kvorum.bus;
 
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.bus.Question.AboutKey;
 import io.kvorum.bus.Question.AboutKeys;
 import io.kvorum.bus.Question.AboutNode;
@@ -37,6 +39,16 @@ public final class CoordinatorMessages {
             return request.key();
         }
     }
+
+    /**
+     * A linearizable read that another node hands to this one.
+     *
+     * @param deadlineNanos on this node's monotonic clock
+     */
+    public record ForwardedRead(String key, long deadlineNanos) implements AboutKey<ReadAnswer> {}
+
+    /** Another node's steps of rounds, on which this one is to vote. */
+    public record CastVotes(List<Step> steps) implements AboutKeys<List<Vote>> {}
 
     /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
     public record Purge(PurgeRequest request) implements AboutKeys<List<Boolean>> {}

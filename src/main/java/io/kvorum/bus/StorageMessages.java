@@ -1,5 +1,7 @@
 package io.kvorum.bus;
 
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.bus.Question.AboutKey;
 import io.kvorum.bus.Question.AboutKeys;
 import io.kvorum.bus.Question.AboutNode;
@@ -53,6 +55,16 @@ public sealed interface StorageMessages {
      * @param sequence that {@link Write} was answered with
      */
     public record AwaitDurable(String key, long sequence) implements StorageMessages, AboutKey<Void> {}
+
+    /** Mint a dot for a write that a round makes. */
+    public record MintDot(String key) implements StorageMessages, AboutKey<Dot> {}
+
+    /**
+     * Take steps of rounds; answered when what they change is on disk.
+     *
+     * @param maxBytes steps are refused once the records in the votes before them are so long
+     */
+    public record TakeSteps(List<Step> steps, long maxBytes) implements StorageMessages, AboutKeys<List<Vote>> {}
 
     /** Merge records of other replicas; answered when they are on disk. */
     public record Merge(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}

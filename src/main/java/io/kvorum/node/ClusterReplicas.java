@@ -1,5 +1,7 @@
 package io.kvorum.node;
 
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
@@ -15,8 +17,10 @@ final class ClusterReplicas implements Replicas {
     private final String self;
     private final OwnStorage storage;
     private final PeerReplicas peers;
+    private final OpenPromises openPromises;
 
-    ClusterReplicas(String self, OwnStorage storage, PeerReplicas peers) {
+    ClusterReplicas(String self, OwnStorage storage, PeerReplicas peers, OpenPromises openPromises) {
+        this.openPromises = openPromises;
         this.self = self;
         this.storage = storage;
         this.peers = peers;
@@ -30,6 +34,15 @@ final class ClusterReplicas implements Replicas {
     @Override
     public Future<Void> store(String node, Record record, long deadlineNanos) {
         return node.equals(self) ? storage.store(record) : peers.store(node, record, deadlineNanos);
+    }
+
+    @Override
+    public Future<Void> copy(String node, Record record, long deadlineNanos) {
+        return store(node, record, deadlineNanos).onFailure(failure -> {
+            if (ReplicaFailures.isReserved(failure)) {
+                openPromises.add(record.key());
+            }
+        });
     }
 
     @Override

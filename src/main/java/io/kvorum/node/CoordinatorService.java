@@ -1,5 +1,7 @@
 package io.kvorum.node;
 
+import io.kvorum.replication.Voters;
+import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
@@ -70,6 +72,8 @@ public final class CoordinatorService {
     private final TombstonePurge purge;
     private final Forgetting forgetting;
     private final Redelivery redelivery;
+    private final OpenPromises openPromises;
+    private final ClusterRounds rounds;
     private final Coordinator coordinator;
     private final RangeTransfer transfer;
     private final FirstContact firstContact;
@@ -131,18 +135,16 @@ public final class CoordinatorService {
                 ports.clock(),
                 ports.scheduler()::soon,
                 ports.entropy());
-        ReplicationPorts replication = new ReplicationPorts(
-                new ClusterReplicas(config.node().id(), storage, new PeerReplicas(peers, ports.clock())),
-                ports.clock(),
-                ports.scheduler(),
-                listeners.replication());
+        openPromises = new OpenPromises(ports.scheduler(), this::rewrite);
+        ReplicationPorts replication = replicationPorts();
+        rounds = rounds(new MemberVoters(view, settings.spec().n()));
         antiEntropy = new AntiEntropy(settings, replication, storage::walk, membership::ring);
         cleanup = new Cleanup(settings, replication, storage::walk, storage::remove, membership::ring);
         purge = new TombstonePurge(settings, replication, storage::tombstones, this::purge, membership::ring);
         forgetting = new Forgetting(settings, replication, storage::ended, storage::forget, membership::ring);
         redelivery = new Redelivery(
                 settings, replication, node -> membership.topology().isMember(node), backoff(), antiEntropy::missed);
-        coordinator = new Coordinator(settings, replication, view::ring, redelivery);
+        coordinator = new Coordinator(settings, replication, view::ring, redelivery, rounds);
         firstContact = new FirstContact(peers::pingAll, lifeWatch, storage::renewActor);
         requests = new RequestService(coordinator, firstContact, levelWatch, replication);
         introduction = new Introduction(config.cluster().join(), peers);
@@ -156,6 +158,22 @@ public final class CoordinatorService {
                 membership);
         listenToMembers();
         matters = nodeHandlers();
+    }
+
+    private ReplicationPorts replicationPorts() {
+        return new ReplicationPorts(
+                new ClusterReplicas(config.node().id(), storage, new PeerReplicas(peers, ports.clock()), openPromises),
+                ports.clock(),
+                ports.scheduler(),
+                listeners.replication());
+    }
+
+    private ClusterRounds rounds(Voters voters) {
+        return new ClusterRounds(config, voters, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
+    }
+
+    private Future<?> rewrite(String key) {
+        return coordinator.rewrite(key);
     }
 
     /** In this order they hear of a change. */
@@ -277,6 +295,7 @@ public final class CoordinatorService {
 
     private HandlerTable nodeHandlers() {
         return new HandlerTable("The coordinator")
+                .on(CoordinatorMessages.CastVotes.class, rounds::cast)
                 .on(CoordinatorMessages.Purge.class, purge -> purge(purge.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, list -> storage.keys(list.request(), list.deadlineNanos()))
@@ -393,5 +412,6 @@ public final class CoordinatorService {
         cleanup.stop();
         purge.stop();
         forgetting.stop();
+        openPromises.stop();
     }
 }

@@ -1,5 +1,8 @@
 package io.kvorum.node;
 
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.version.Dot;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
@@ -95,6 +98,17 @@ final class OwnStorage {
                         ? new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN, "The node stopped while the write was on its way")
                         : failure);
+    }
+
+    /** A dot for a write that a round makes. */
+    Future<Dot> mintDot(String key) {
+        StorageMessages.MintDot mint = new StorageMessages.MintDot(key);
+        return renewal == null ? ask(mint) : renewed().compose(done -> ask(mint));
+    }
+
+    /** See {@link StorageMessages.TakeSteps}. */
+    Future<List<Vote>> take(List<Step> steps, long maxBytes) {
+        return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), RECORDS_TIMEOUT_MILLIS);
     }
 
     /** Has the storage mint under another actor. No write is minted before that has taken effect. */

@@ -17,6 +17,8 @@ final class ReplicationMeters implements ReplicationListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.replication");
     private static final String REPAIRS = "Records brought up to date at a replica, after a read or a comparison";
 
+    private static final String ROUNDS = "Rounds of conditional writes and of other requests for reserved keys";
+
     private final MeterRegistry registry;
     private final Map<Kind, Map<Result, Counter>> requests = new EnumMap<>(Kind.class);
     private final Counter repaired;
@@ -28,6 +30,8 @@ final class ReplicationMeters implements ReplicationListener {
     private final Counter removed;
     private final Counter forgotten;
     private final Counter purged;
+    private final Counter roundsDone;
+    private final Counter roundsFailed;
 
     ReplicationMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -46,7 +50,9 @@ final class ReplicationMeters implements ReplicationListener {
         }
         repaired = counter("kvorum.repairs", REPAIRS, "result", "done");
         repairsFailed = counter("kvorum.repairs", REPAIRS, "result", "failed");
-        forwarded = counter("kvorum.forwards", "Writes sent on because this node is no replica of the key");
+        roundsDone = counter("kvorum.rounds", ROUNDS, "result", "done");
+        roundsFailed = counter("kvorum.rounds", ROUNDS, "result", "failed");
+        forwarded = counter("kvorum.forwards", "Writes sent on to a replica of the key, which coordinates them");
         redelivered = counter("kvorum.redeliveries", "Records that a replica missed", "result", "done");
         redeliveryDropped = counter("kvorum.redeliveries", "Records that a replica missed", "result", "dropped");
         hedged = counter("kvorum.reads.hedged", "Replicas asked by a read because another one was late");
@@ -85,6 +91,11 @@ final class ReplicationMeters implements ReplicationListener {
     @Override
     public void requestEnded(Kind kind, Result result) {
         requests.get(kind).get(result).increment();
+    }
+
+    @Override
+    public void roundEnded(boolean written) {
+        (written ? roundsDone : roundsFailed).increment();
     }
 
     @Override

@@ -28,6 +28,7 @@ final class RequestService {
     private final ReplicationPorts ports;
     private final HandlerTable handlers = new HandlerTable("The coordinator of requests")
             .on(CoordinatorMessages.Read.class, this::read)
+            .on(CoordinatorMessages.ForwardedRead.class, this::readForwarded)
             .on(CoordinatorMessages.Write.class, this::write);
 
     /**
@@ -58,7 +59,13 @@ final class RequestService {
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
         contact.requireOpen();
         ReadRequest request = read.request();
-        return onceKnown(request.options().level(), request.deadlineNanos(), () -> coordinator.read(request));
+        Level needed = request.isLinearizable() ? Level.CONDITIONAL_WRITES : request.options().level();
+        return onceKnown(needed, request.deadlineNanos(), () -> coordinator.read(request));
+    }
+
+    private Future<ReadAnswer> readForwarded(CoordinatorMessages.ForwardedRead read) {
+        contact.requireOpen();
+        return coordinator.readForwarded(read.key(), read.deadlineNanos());
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {

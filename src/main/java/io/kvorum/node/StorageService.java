@@ -36,12 +36,14 @@ public final class StorageService {
     private final StorageEngine engine;
     private final StoreWalks walks;
     private final OldRecords old;
+    private final StoredVotes votes;
     private final HandlerTable handlers;
 
     private StorageService(StorageEngine engine, Retention retention, Clock clock) {
         this.engine = engine;
         this.walks = new StoreWalks(engine::records, clock);
         this.old = new OldRecords(engine, retention, clock);
+        this.votes = new StoredVotes(engine, clock);
         this.handlers = handlers();
     }
 
@@ -104,6 +106,8 @@ public final class StorageService {
                 .on(StorageMessages.Look.class, look -> Future.succeededFuture(look(look)))
                 .on(StorageMessages.Write.class, this::write)
                 .on(StorageMessages.ChangeEnd.class, this::changeEnd)
+                .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
+                .on(StorageMessages.TakeSteps.class, votes::take)
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))

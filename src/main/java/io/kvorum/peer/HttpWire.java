@@ -52,7 +52,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     @Override
     public Future<Reply> call(Call call) {
         HostAndPort target = target(call.address());
-        boolean forward = call.path().equals(PeerCalls.COORDINATE.route().path());
+        boolean forward = PeerCalls.isForward(call.path());
         return connect(call, target, forward ? forwards : client)
                 .compose(
                         request -> {

@@ -1,5 +1,8 @@
 package io.kvorum.peer;
 
+import io.kvorum.protocol.VoteCodec;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.FetchCodec;
@@ -33,6 +36,8 @@ final class PeerLink {
     private final Lane<Record, Void> largeStores;
 
     private final Lane<FetchCodec.Asked, Record> fetches;
+    private final Lane<Step, Vote> steps;
+    private final Lane<Step, Vote> largeSteps;
 
     /**
      * @param soon runs a task when the loop has dealt with what has arrived by now
@@ -54,6 +59,8 @@ final class PeerLink {
         this.stores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.largeStores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.fetches = newLane(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
+        this.steps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.largeSteps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
     }
 
     private <I, O> Lane<I, O> newLane(
@@ -85,6 +92,11 @@ final class PeerLink {
                 // Each answer has at least one record, so asking again comes to an end.
                 .recover(failure ->
                         failure == FetchCodec.PUT_OFF ? fetch(key, held, deadlineNanos) : Future.failedFuture(failure));
+    }
+
+    Future<Vote> vote(Step step, long deadlineNanos) {
+        Lane<Step, Vote> lane = VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
+        return ifAdmitted(() -> lane.submit(step, deadlineNanos));
     }
 
     Future<WriteAnswer> forward(WriteRequest request) {
@@ -127,7 +139,7 @@ final class PeerLink {
         // How long a forwarded write takes is up to the client's patience and the other replicas, not to who takes it.
         // And a node that
         // lists its keys for the first time has to sort them.
-        boolean mayTakeLonger = call.equals(PeerCalls.COORDINATE)
+        boolean mayTakeLonger = PeerCalls.isForward(call.route().path())
                 || call.equals(PeerCalls.KEYS)
                 || (call.isAboutKeys() && timeoutMillis < fairMillis);
         return PeerHttp.meansDown(failure) && !(mayTakeLonger && failure instanceof TimeoutException);
@@ -137,6 +149,8 @@ final class PeerLink {
         stores.failWaiting(peer.down());
         largeStores.failWaiting(peer.down());
         fetches.failWaiting(peer.down());
+        steps.failWaiting(peer.down());
+        largeSteps.failWaiting(peer.down());
     }
 
     /** Whether the last call succeeded. While it did not, pings find out whether the peer is back. */
@@ -149,6 +163,6 @@ final class PeerLink {
     }
 
     int waiting() {
-        return stores.waiting() + largeStores.waiting() + fetches.waiting();
+        return stores.waiting() + largeStores.waiting() + fetches.waiting() + steps.waiting() + largeSteps.waiting();
     }
 }

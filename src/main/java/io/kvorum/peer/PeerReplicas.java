@@ -1,5 +1,8 @@
 package io.kvorum.peer;
 
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -13,7 +16,7 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The replicas on other nodes; each method does what that of {@link Replicas} says. */
+/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.RoundPorts} says. */
 public final class PeerReplicas {
     private final Peers peers;
     private final Clock clock;
@@ -45,6 +48,14 @@ public final class PeerReplicas {
 
     public Future<WriteAnswer> forward(String node, WriteRequest request) {
         return link(node).compose(link -> link.forward(request));
+    }
+
+    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
+        return link(node).compose(link -> link.vote(step, deadlineNanos));
+    }
+
+    public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
+        return link(node).compose(link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
     }
 
     public boolean admits(String node) {

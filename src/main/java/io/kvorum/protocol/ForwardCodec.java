@@ -1,5 +1,7 @@
 package io.kvorum.protocol;
 
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Versioned;
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -45,7 +47,7 @@ import java.util.Map;
  * <pre>{"timestamp":"1763846033123.00000","n":3,"required":2,"asked":3,"nodes":["node1","node2"],"strict":true}
  * {"key":"hello","siblings":[…],"context":{…},"checksum":"…"}</pre>
  *
- * <p>The deadline travels as a header.
+ * <p>The deadline travels as a header. A linearizable read is handed on as its key alone, and answered like a write.
  */
 public final class ForwardCodec {
     private static final String DELETE = "delete";
@@ -56,6 +58,8 @@ public final class ForwardCodec {
             new JsonShape("The forwarded write", "{\"key\": \"…\", \"value\": \"…\"}", members());
 
     private static final List<RequestField<?>> OPTIONS = RequestFields.options(ForwardCodec::isForwarded);
+
+    private static final JsonShape READ = new JsonShape("The forwarded read", "{\"key\": \"…\"}", Map.of("key", Kind.TEXT));
 
     private ForwardCodec() {}
 
@@ -197,6 +201,24 @@ public final class ForwardCodec {
             throw MalformedRecordException.content("The answer is for another key");
         }
         return readHead(record, body, end);
+    }
+
+    static byte[] encodeRead(String key) {
+        return JsonBytes.object(json -> json.writeStringField("key", key));
+    }
+
+    static String decodeRead(byte[] body, RequestRules rules) {
+        return rules.key(READ.read(body).text("key"));
+    }
+
+    static byte[] encodeReadAnswer(ReadAnswer answer) {
+        Versioned state = answer.versioned();
+        return encodeAnswer(new WriteAnswer(answer.key(), state, state.maxTimestamp(), answer.evidence()));
+    }
+
+    static ReadAnswer decodeReadAnswer(String key, byte[] body) throws MalformedRecordException {
+        WriteAnswer answer = decodeAnswer(key, body);
+        return new ReadAnswer(key, answer.versioned(), answer.evidence());
     }
 
     private static WriteAnswer readHead(Record record, byte[] body, int length) throws MalformedRecordException {

@@ -1,5 +1,10 @@
 package io.kvorum.protocol;
 
+import io.kvorum.bus.CoordinatorMessages.CastVotes;
+import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
@@ -91,13 +96,35 @@ public final class PeerCalls {
                     Route.JSON,
                     KeysCodec::encodeAnswer));
 
-    /** A write to coordinate, which the sender is no replica for. */
+    /** A write to coordinate, which the sender is no replica for, or whose rounds queue at the other. */
     public static final PeerCall<WriteRequest, WriteAnswer> COORDINATE = new PeerCall<>(
             Route.post("/internal/coordinate", Route.JSON, PeerCalls::batchOrRecord),
             request -> Buffer.buffer(ForwardCodec.encodeRequest(request)),
             (request, body) -> ForwardCodec.decodeAnswer(request.key(), body.getBytes()),
             ByPart.of(Write.class, PeerCalls::write, Route.LINES, ForwardCodec::encodeAnswer)
                     .once());
+
+    /** A linearizable read to coordinate, in turn with the key's writes. */
+    public static final PeerCall<String, ReadAnswer> READ = new PeerCall<>(
+            Route.post("/internal/read", Route.JSON, config -> VoteCodec.MAX_HEAD),
+            key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
+            (key, body) -> ForwardCodec.decodeReadAnswer(key, body.getBytes()),
+            ByPart.of(
+                    ForwardedRead.class,
+                    (body, rules, deadline) -> new ForwardedRead(ForwardCodec.decodeRead(body, rules), deadline),
+                    Route.LINES,
+                    ForwardCodec::encodeReadAnswer));
+
+    /** Steps of rounds to vote on. */
+    public static final PeerCall<List<Step>, List<Future<Vote>>> VOTE = new PeerCall<>(
+            Route.post("/internal/vote", Route.LINES, config -> Math.max(batchOrRecord(config), config.limits().valueJsonBytes() + VoteCodec.MAX_HEAD)),
+            VoteCodec::encodeRequest,
+            (steps, body) -> VoteCodec.decodeAnswer(body, steps),
+            ByPart.of(
+                    CastVotes.class,
+                    (body, rules, deadline) -> new CastVotes(VoteCodec.decodeRequest(body, rules)),
+                    Route.LINES,
+                    VoteCodec::encodeAnswer));
 
     /** The next page of the key ranges that the sender takes over. */
     public static final PeerCall<TransferCodec.Asked, TransferPage> TRANSFER = new PeerCall<>(
@@ -134,13 +161,18 @@ public final class PeerCalls {
                     .beforeCatchingUp());
 
     private static final List<PeerCall<?, ?>> ALL = List.of(
-            REPLICATE, FETCH, DIGESTS, PURGEABLE, PURGE, KEYS, COORDINATE, TRANSFER, TOPOLOGY, LEARN, PING, STATUS);
+            REPLICATE, FETCH, DIGESTS, PURGEABLE, PURGE, KEYS, COORDINATE, READ, VOTE, TRANSFER, TOPOLOGY, LEARN, PING, STATUS);
 
     private PeerCalls() {}
 
     /** Every question; unmodifiable. */
     public static List<PeerCall<?, ?>> all() {
         return ALL;
+    }
+
+    /** Whether the call of this path hands on a client's request, and so waits for calls that the other node makes. */
+    public static boolean isForward(String path) {
+        return path.equals(COORDINATE.route().path()) || path.equals(READ.route().path());
     }
 
     /** A batch, or a single record that is larger than any batch: it must travel too, or it is never replicated. */

@@ -39,9 +39,10 @@ public final class Coordinator {
     private final Hints hints;
     private final ReadCoordination.Shared reads;
     private final ListCoordination.Shared lists;
+    private final Rounds rounds;
 
     /** @param ring the ring of the topology in force */
-    public Coordinator(ReplicationSettings settings, ReplicationPorts ports, Supplier<Ring> ring, Hints hints) {
+    public Coordinator(ReplicationSettings settings, ReplicationPorts ports, Supplier<Ring> ring, Hints hints, RoundPorts roundPorts) {
         this.settings = settings;
         this.ports = ports;
         this.ring = ring;
@@ -52,6 +53,7 @@ public final class Coordinator {
                 new LargeReads(settings.readBytes()));
         this.lists = new ListCoordination.Shared(
                 new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
+        this.rounds = new Rounds(settings, ports, roundPorts, hints, reads.largeReads());
     }
 
     /**
@@ -66,12 +68,18 @@ public final class Coordinator {
             int required = required(request.w(), settings.spec().w());
             PreferenceList replicas = replicas(asOf, request.key(), required, FailureCode.WRITE_QUORUM_UNAVAILABLE);
             requireTime(request.deadlineNanos());
+            if (request.isConditional()) {
+                rounds.requirePossible();
+                return inRounds(request, replicas, required);
+            }
             if (!replicas.contains(settings.self())) {
                 return forward(request, replicas);
             }
             requireReachable(replicas, required);
             if (request.changesEnd()) {
-                return seen(request).compose(seen -> toReplicas(repeating(request, seen), replicas, required, asOf));
+                return seen(request).compose(seen -> settings.goesByRounds(seen.versioned())
+                        ? inRounds(request, replicas, required)
+                        : toReplicas(repeating(request, seen), replicas, required, asOf));
             }
             return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
                     ? readFirst(request).compose(seen -> toReplicas(seen, replicas, required, asOf))
@@ -114,10 +122,42 @@ public final class Coordinator {
     }
 
     private Future<WriteAnswer> toReplicas(WriteRequest request, PreferenceList replicas, int required, Ring asOf) {
-        return new WriteCoordination(request, replicas.nodes(), required, settings, ports, hints)
-                .start()
-                .recover(failure -> deleteThroughOthers(request, replicas, failure))
-                .compose(met -> onReplicasInForce(request, asOf, met));
+        WriteCoordination write = new WriteCoordination(request, replicas.nodes(), required, settings, ports, hints);
+        return write.start().transform((met, failure) -> {
+            if (failure == null) {
+                return onReplicasInForce(request, asOf, met);
+            }
+            if (ReplicaFailures.isReserved(failure)) {
+                return inRounds(request.asAsked(), replicas, required);
+            }
+            Sibling sent = write.leftToRounds();
+            return sent != null
+                    ? rounds.finish(request, required, sent)
+                    : deleteThroughOthers(request, replicas, failure).compose(deleted -> onReplicasInForce(request, asOf, deleted));
+        });
+    }
+
+    /** Rounds are right wherever they run. They queue at one node only so that they do not cross. */
+    private Future<WriteAnswer> inRounds(WriteRequest request, PreferenceList replicas, int required) {
+        String home = home(replicas);
+        if (request.forwarded() || home.equals(settings.self())) {
+            return rounds.write(request, required);
+        }
+        ports.listener().forwarded(home);
+        return ports.replicas().forward(home, request).recover(failure ->
+                ReplicaFailures.isForAnother(failure) && !ReplicaFailures.is(failure, FailureCode.OVERLOADED) && ports.millisUntil(request.deadlineNanos()) >= LEAST_MILLIS
+                        ? rounds.write(request, required)
+                        : Future.failedFuture(failure));
+    }
+
+    /** The first replica that is up; this node when none is. */
+    private String home(PreferenceList replicas) {
+        for (String node : replicas.nodes()) {
+            if (ports.replicas().admits(node)) {
+                return node;
+            }
+        }
+        return settings.self();
     }
 
     /**
@@ -159,10 +199,33 @@ public final class Coordinator {
 
     /** Reads under R replicas; fails with {@link KvorumException} when too few answered before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
-        return ended(Kind.READ, request.deadlineNanos(), () -> readFromReplicas(request));
+        return ended(Kind.READ, request.deadlineNanos(), () -> request.isLinearizable() ? readInRounds(request) : readFromReplicas(request, true));
+    }
+
+    private Future<ReadAnswer> readInRounds(ReadRequest request) {
+        rounds.requirePossible();
+        requireTime(request.deadlineNanos());
+        String home = home(ring.get().preferenceList(request.key(), settings.spec().n()));
+        return rounds.read(request.key(), home, request.deadlineNanos());
+    }
+
+    /** Reads linearizably for another node, which found the replicas unsettled. */
+    public Future<ReadAnswer> readForwarded(String key, long deadlineNanos) {
+        rounds.requirePossible();
+        return rounds.readHere(key, deadlineNanos);
+    }
+
+    /** Has a round write what stands of a key, which brings its replicas together whatever they have promised. */
+    public Future<ReadAnswer> rewrite(String key) {
+        return rounds.rewrite(key, ports.nanosIn(2 * settings.peerTimeoutMillis()));
     }
 
     private Future<ReadAnswer> readFromReplicas(ReadRequest request) {
+        return readFromReplicas(request, false);
+    }
+
+    /** @param heedsPromises whether a key that turns out to be reserved is read linearizably */
+    private Future<ReadAnswer> readFromReplicas(ReadRequest request, boolean heedsPromises) {
         Ring asOf = ring.get();
         int required = required(request.r(), settings.spec().r());
         PreferenceList replicas = replicas(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
@@ -170,10 +233,15 @@ public final class Coordinator {
         return new ReadCoordination(
                         request, askingOrder(replicas.nodes(), reads.pace()), required, settings, ports, reads)
                 .start()
-                // The replicas that answered may be none any more, and newer writes have gone to others.
-                .compose(answer -> replicasIfMoved(request.key(), asOf, ring.get()) == null
-                        ? Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()))
-                        : readFromReplicas(request));
+                .compose(answer -> {
+                    if (heedsPromises && settings.goesByRounds(answer.versioned())) {
+                        return readInRounds(request);
+                    }
+                    // The replicas that answered may be none any more, and newer writes have gone to others.
+                    return replicasIfMoved(request.key(), asOf, ring.get()) == null
+                            ? Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()))
+                            : readFromReplicas(request, heedsPromises);
+                });
     }
 
     /** Lists keys under R replicas of each; fails with {@link KvorumException} when too few members answered before the deadline. */
@@ -288,7 +356,8 @@ public final class Coordinator {
                         : Future.failedFuture(failure));
     }
 
-    private static <T> Future<T> guarded(Supplier<Future<T>> work) {
+    /** What the work throws becomes its failure. */
+    static <T> Future<T> guarded(Supplier<Future<T>> work) {
         try {
             return work.get();
         } catch (RuntimeException e) {

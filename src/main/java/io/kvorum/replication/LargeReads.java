@@ -1,5 +1,7 @@
 package io.kvorum.replication;
 
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -65,6 +67,14 @@ final class LargeReads {
     /** Reads that wait. Callable from any thread. */
     int waiting() {
         return shownWaiting;
+    }
+
+    /** What a request hears whose turn did not come in time. */
+    static KvorumException tooLate(long lineBytes) {
+        return new KvorumException(
+                FailureCode.OVERLOADED,
+                "The deadline passed while the read of a record of " + lineBytes
+                        + " bytes waited for memory, which other reads of large records take; a larger heap has room for more");
     }
 
     private void letIn() {

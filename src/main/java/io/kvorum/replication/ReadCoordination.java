@@ -232,6 +232,7 @@ final class ReadCoordination {
         // A read that need not meet the writes may go back anyway; it must work when fewer than W replicas are left.
         if (strict
                 && settings.repair() == RepairMode.BLOCKING
+                && !settings.goesByRounds(met.versioned())
                 && shared.repair().isWorthwhile(tally.mergedRecord())) {
             RepairPlan plan = tally.repairPlan();
             int holders = Math.min(settings.spec().w(), order.size());
@@ -275,11 +276,7 @@ final class ReadCoordination {
         if (turn != null) {
             decided = true;
             shared.largeReads().forget(turn);
-            answer.tryFail(new KvorumException(
-                    FailureCode.OVERLOADED,
-                    "The deadline passed while the read of a record of " + own.heldBack()
-                            + " bytes waited for memory, which other reads of large records take; a larger heap has room for"
-                            + " more"));
+            answer.tryFail(LargeReads.tooLate(own.heldBack()));
             return;
         }
         fail("The deadline passed before enough replicas answered");

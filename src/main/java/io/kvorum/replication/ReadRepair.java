@@ -34,7 +34,7 @@ public final class ReadRepair {
     /** Repairs one replica; completes when it has the merge on disk. */
     public Future<Void> send(String node, Record merged) {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
-        return ports.replicas().store(node, merged, until).onComplete(done -> {
+        return ports.replicas().copy(node, merged, until).onComplete(done -> {
             if (done.succeeded()) {
                 ports.listener().repaired(node);
             } else {

@@ -35,6 +35,11 @@ public final class ReplicaFailures {
                 && known.code().retryable();
     }
 
+    /** Whether the replica takes writes of the key from rounds only. */
+    public static boolean isReserved(Throwable failure) {
+        return is(failure, FailureCode.KEY_RESERVED);
+    }
+
     static boolean is(Throwable failure, FailureCode code) {
         return failure instanceof KvorumException known && known.code() == code;
     }

@@ -19,6 +19,11 @@ public interface Replicas {
     /** Merges the record into the node's state; completes when that node has it on disk. */
     Future<Void> store(String node, Record record, long deadlineNanos);
 
+    /** The same for a record that no write waits for any more. If the node refuses it because of a promise, a round follows. */
+    default Future<Void> copy(String node, Record record, long deadlineNanos) {
+        return store(node, record, deadlineNanos);
+    }
+
     /**
      * The node's own state of a key, tombstones included; null when it never heard of it.
      *

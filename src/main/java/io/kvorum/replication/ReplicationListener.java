@@ -7,6 +7,9 @@ public interface ReplicationListener {
     /** A read or write ended. */
     void requestEnded(Kind kind, Result result);
 
+    /** A round ended: enough replicas took what it wrote, or too few voted for one of its steps. */
+    void roundEnded(boolean written);
+
     /** Another replica was asked because this one had not answered a read in the usual time. */
     void hedged(String node);
 

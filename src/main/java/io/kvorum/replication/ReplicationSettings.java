@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.version.Versioned;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.version.ConflictPolicy;
 import java.util.function.LongSupplier;
@@ -22,4 +23,9 @@ public record ReplicationSettings(
         long peerTimeoutMillis,
         int redeliveryRecords,
         LongSupplier readBytes,
-        Retention retention) {}
+        Retention retention) {
+    /** Whether only a round can tell what stands of a key in this state. Where siblings are kept, promises mean nothing. */
+    boolean goesByRounds(Versioned state) {
+        return state.isReserved() && policy == ConflictPolicy.LWW;
+    }
+}

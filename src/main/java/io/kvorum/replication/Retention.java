@@ -35,16 +35,16 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     }
 
     /**
-     * Whether the record says nothing but that its key was deleted, or that its values have ended, and was written long enough ago.
+     * Whether the record says nothing but that its key was deleted, or that its values have ended, and was written or promised long enough ago.
      * Attributes of the key that this build does not know say more, and for how long they are needed only those know who write them.
      */
     public boolean hasEnded(Record record, long wallMillis) {
         return isLimited()
-                && wallMillis - record.versioned().maxTimestamp().millis() >= keepMillis
+                && wallMillis - record.versioned().latest().millis() >= keepMillis
                 && !holdsValue(record, wallMillis)
                 && record.versioned()
                         .attributes()
-                        .without(Attribute.NEEDED_UNTIL)
+                        .without(Attribute.NEEDED_UNTIL).without(Attribute.PROMISED)
                         .isEmpty();
     }
 

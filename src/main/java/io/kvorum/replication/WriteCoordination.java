@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.version.Sibling;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
@@ -31,6 +32,7 @@ final class WriteCoordination {
     private final List<String> missedBy = new ArrayList<>(0);
     private Minted minted;
     private boolean maybeApplied;
+    private boolean reserved;
     private KvorumException lastFailure;
 
     WriteCoordination(
@@ -52,6 +54,14 @@ final class WriteCoordination {
     Future<WriteAnswer> start() {
         ports.replicas().mint(request).onComplete(this::fanOut, answer::tryFail);
         return answer.future();
+    }
+
+    /**
+     * The write as it was sent, if a replica refused it because the key is reserved and a round may complete it; else null. A change of
+     * the end is never completed: it would bring back the value that it read.
+     */
+    Sibling leftToRounds() {
+        return reserved && request.repeated() == null ? minted.record().versioned().last() : null;
     }
 
     private void fanOut(Minted written) {
@@ -112,7 +122,9 @@ final class WriteCoordination {
             lastFailure = failure instanceof KvorumException known
                     ? known
                     : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure));
-            maybeApplied |= lastFailure.code().outcome() == Outcome.UNKNOWN;
+            // A replica that has promised the key may keep the record as a copy, although it does not acknowledge it.
+            reserved |= ReplicaFailures.isReserved(failure);
+            maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
         }
         if (maybeApplied || !tally.ackedBy().isEmpty()) {
             redeliver();

@@ -1,5 +1,6 @@
 package io.kvorum.storage;
 
+import io.kvorum.version.Sibling;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.table.MemorySettings;
@@ -30,7 +31,7 @@ final class RecordLimits {
      * state from when this node's own clock was wrong has to be later than that, and passes.
      */
     void requireNoSkew(String what, HybridTimestamp timestamp, Versioned held, HybridClock time) {
-        if (timestamp.millis() <= held.maxTimestamp().millis() + 1) {
+        if (timestamp.millis() <= held.latest().millis() + 1) {
             return;
         }
         long ahead = time.aheadMillis(timestamp);
@@ -58,6 +59,22 @@ final class RecordLimits {
                     "The record has a form of level " + needed + ", and this node writes level " + level
                             + " until it has heard that all members know more; try again later");
         }
+    }
+
+    /** Whether the key's promise counts. Where siblings are kept, there are no rounds. */
+    boolean isReserved(Versioned held) {
+        return held.isReserved() && settings.policy() == ConflictPolicy.LWW;
+    }
+
+    /** KEY_RESERVED when only a round may write the key. */
+    void requireUnreserved(Versioned held) {
+        if (isReserved(held)) {
+            throw reserved(held);
+        }
+    }
+
+    static KvorumException reserved(Versioned held) {
+        return new KvorumException(FailureCode.KEY_RESERVED, "The key is promised to the round " + held.promised() + ", so a round must write it");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
@@ -124,6 +141,12 @@ final class RecordLimits {
     /** Whether a key holds a value afterwards that it did not hold before; not so after a delete, whoever coordinated it. */
     static boolean addsValue(Versioned before, Versioned after) {
         return !before.siblings().containsAll(after.values());
+    }
+
+    /** The same for a round, which may only give the value that is there another timestamp. */
+    static boolean addsValueInRound(Versioned before, Versioned after) {
+        Sibling last = after.last();
+        return last != null && !last.isTombstone() && (before.last() == null || !before.last().dot().equals(last.dot()));
     }
 
     private static long valueBytes(Record record) {

@@ -1,5 +1,9 @@
 package io.kvorum.storage;
 
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.version.Acceptor;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Background;
@@ -124,6 +128,7 @@ public final class StorageEngine {
         space.require(wal.pendingBytes(), true);
         Record held = newest(key);
         Versioned before = held == null ? Versioned.empty() : held.versioned();
+        limits.requireUnreserved(before);
         if (before.hasReplaced(repeated)) {
             return asItIs(pending.get(key), held);
         }
@@ -150,7 +155,7 @@ public final class StorageEngine {
      * @param attributes what stands beside the value
      * @param expiryOrNull when the value ends, null when the client did not say: then it lasts
      * @throws KvorumException when it was refused and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED,
-     *     TOO_MANY_SIBLINGS, CLOCK_SKEW, TOO_LARGE, NOT_READY
+     *     TOO_MANY_SIBLINGS, CLOCK_SKEW, TOO_LARGE, NOT_READY, KEY_RESERVED
      */
     public Appended write(
             String key, Value valueOrNull, ContextToken contextOrNull, Attributes attributes, Expiry expiryOrNull) {
@@ -158,6 +163,7 @@ public final class StorageEngine {
         space.require(wal.pendingBytes(), valueOrNull != null);
         Record held = newest(key);
         Versioned before = held == null ? Versioned.empty() : held.versioned();
+        limits.requireUnreserved(before);
         HybridTimestamp floor = HybridTimestamp.ZERO;
         VectorClock covered = null;
         if (contextOrNull != null) {
@@ -176,7 +182,8 @@ public final class StorageEngine {
 
     /**
      * Takes in what another node gives up or has kept for this one; as {@link #merge}, but whatever the timestamp says: that
-     * clock was wrong when the record was written, and without it this node would never hold what it should.
+     * clock was wrong when the record was written, and without it this node would never hold what it should. No promise keeps it
+     * out either: nobody is acknowledged anything for it.
      */
     public Appended receive(Record incoming) {
         return merge(incoming, true);
@@ -188,7 +195,7 @@ public final class StorageEngine {
      *
      * @param incoming its checksum has been verified
      * @throws KvorumException when it was refused and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED, CLOCK_SKEW,
-     *     TOO_LARGE, NOT_READY
+     *     TOO_LARGE, NOT_READY; KEY_RESERVED when it must not be acknowledged, whatever was taken of it
      */
     public Appended merge(Record incoming) {
         return merge(incoming, false);
@@ -200,18 +207,63 @@ public final class StorageEngine {
         Appended waiting = pending.get(incoming.key());
         Record held = waiting != null ? waiting.record() : store.get(incoming.key());
         Versioned before = held == null ? Versioned.empty() : held.versioned();
-        HybridTimestamp timestamp = incoming.versioned().maxTimestamp();
+        HybridTimestamp timestamp = incoming.versioned().latest();
         if (!received) {
             limits.requireNoSkew("The record", timestamp, before, time);
         }
         minter.renewIfForgotten(incoming.versioned().context(), listener::notice);
         time.observe(timestamp);
-        Versioned merged = before.merge(incoming.versioned(), settings.policy());
+        if (received || !limits.isReserved(before)) {
+            return keep(incoming, before.merge(incoming.versioned(), settings.policy()), waiting, held);
+        }
+        Versioned after = Acceptor.afterCopy(before, incoming.versioned());
+        Appended kept = keep(incoming, after, waiting, held);
+        if (!Acceptor.acknowledges(after, incoming.versioned())) {
+            throw RecordLimits.reserved(after);
+        }
+        return kept;
+    }
+
+    private Appended keep(Record incoming, Versioned merged, Appended waiting, Record held) {
+        Versioned before = held == null ? Versioned.empty() : held.versioned();
         if (merged.equals(before)) {
             return asItIs(waiting, held != null ? held : incoming);
         }
         space.require(wal.pendingBytes(), () -> RecordLimits.addsValue(before, merged));
         return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), held);
+    }
+
+    /**
+     * Takes a step of a round, as {@link Acceptor} allows.
+     *
+     * @param wallMillis what this node's clock says
+     * @throws KvorumException as {@link #merge} does; nothing was appended then
+     */
+    public PendingVote vote(Step step, long wallMillis) {
+        requireOpen();
+        if (step.isLook()) {
+            return new PendingVote(Vote.yes(store.get(step.key()), wallMillis), 0);
+        }
+        Record held = newest(step.key());
+        Versioned before = held == null ? Versioned.empty() : held.versioned();
+        Versioned written = step.record() == null ? null : step.record().versioned();
+        if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
+            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
+        }
+        Versioned after = written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
+        Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
+        limits.requireKnownForm(record, identity.level());
+        limits.requireNoSkew("The round", after.promised(), before, time);
+        space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
+        minter.renewIfForgotten(after.context(), listener::notice);
+        long sequence = append(record, held).sequence();
+        return new PendingVote(Vote.yes(written == null ? held : null, wallMillis), sequence);
+    }
+
+    /** A dot for a write that a round makes. */
+    public Dot mintDot() {
+        requireOpen();
+        return minter.mint();
     }
 
     private static Appended asItIs(Appended waiting, Record held) {

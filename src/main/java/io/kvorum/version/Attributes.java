@@ -213,7 +213,7 @@ public final class Attributes {
 
     /** These and this one, instead of what was said there before. */
     public Attributes with(Attribute attribute, String text) {
-        if (isEmpty()) {
+        if (isEmpty() || isOnly(attribute)) {
             requireText(attribute.field(), text);
             return new Attributes(
                     (",\"" + attribute.field() + "\":\"" + text + '"').getBytes(StandardCharsets.US_ASCII));
@@ -225,8 +225,18 @@ public final class Attributes {
 
     /** These without this one. */
     public Attributes without(Attribute attribute) {
+        if (textOf(KNOWN_NAMES[attribute.ordinal()], fields, 0, fields.length) < 0) {
+            return this;
+        }
         SortedMap<String, String> texts = texts();
-        return texts.remove(attribute.field()) == null ? this : of(texts);
+        texts.remove(attribute.field());
+        return of(texts);
+    }
+
+    private boolean isOnly(Attribute attribute) {
+        byte[] name = KNOWN_NAMES[attribute.ordinal()];
+        int text = textOf(name, fields, 0, fields.length);
+        return text == name.length + ",\"\":\"".length() && ByteScan.plainEnd(fields, text, fields.length) == fields.length - 1;
     }
 
     /**

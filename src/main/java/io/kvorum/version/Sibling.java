@@ -5,8 +5,8 @@ import java.util.Objects;
 /**
  * One write that no other known write has replaced.
  *
- * <p>The natural order is the order of last-write-wins: by timestamp, then by how often only the end of the value changed, then actor, then
- * counter. It is total over different dots, and it extends causality because a timestamp exceeds all that its write replaced. A change of
+ * <p>The natural order is the order of last-write-wins: by timestamp, then that of a round, then by how often only the end of the value
+ * changed, then actor, then counter. It is total over different dots, and it extends causality because a timestamp exceeds all that its write replaced. A change of
  * the end keeps the timestamp instead, so that it comes before every write which replaced the same.
  *
  * @param dot its birth mark
@@ -41,6 +41,11 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         return attributes.sayRound();
     }
 
+    /** The same as the round of this timestamp writes it. */
+    Sibling inRound(HybridTimestamp round) {
+        return new Sibling(dot, round, value, isOfRound() ? attributes : attributes.with(Attribute.ROUND, "true"));
+    }
+
     /** When the value ends, in milliseconds since 1970; {@link Expiry#NEVER_MILLIS} when it lasts. */
     public long expiresMillis() {
         return attributes.isEmpty()
@@ -73,6 +78,9 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         int byTime = timestamp.compareTo(other.timestamp);
         if (byTime != 0) {
             return byTime;
+        }
+        if (isOfRound() != other.isOfRound()) {
+            return isOfRound() ? 1 : -1;
         }
         int byChanges = Long.compare(attributes.endChanges(), other.attributes.endChanges());
         return byChanges != 0 ? byChanges : dot.compareTo(other.dot);

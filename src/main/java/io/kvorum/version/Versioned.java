@@ -126,6 +126,30 @@ public final class Versioned {
         return promised().packed() > 0;
     }
 
+    /** The sibling that wins under last-write-wins, be it a tombstone; null without any. */
+    public Sibling last() {
+        return siblings.isEmpty() ? null : siblings.get(0);
+    }
+
+    /** When the key was last written or promised. Its age counts from then. */
+    public HybridTimestamp latest() {
+        return maxTimestamp().max(promised());
+    }
+
+    /** This state with that promise, unless it has a later one. */
+    public Versioned promising(HybridTimestamp round) {
+        if (round.compareTo(promised()) <= 0) {
+            return this;
+        }
+        // A reserved key is kept as long as a tombstone, whatever it replaced.
+        return new Versioned(context, siblings, attributes.without(Attribute.NEEDED_UNTIL).with(Attribute.PROMISED, round.toString()));
+    }
+
+    /** What the round of this timestamp writes after it found this state: a new sibling, or once more the one that is there. */
+    public Versioned afterRound(HybridTimestamp round, Sibling next) {
+        return new Versioned(context.join(VectorClock.of(next.dot())), List.of(next.inRound(round)), attributes).promising(round);
+    }
+
     /** Whether a value has ended at this time, which nobody is shown any more. */
     public boolean hasEnded(long nowMillis) {
         for (Sibling sibling : siblings) {
@@ -229,6 +253,9 @@ public final class Versioned {
         if (isEmpty()) {
             return other.settled(policy);
         }
+        if ((isReserved() || other.isReserved()) && (policy == ConflictPolicy.LWW || crosses(other))) {
+            return later(other);
+        }
         List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
         Predicate<Dot> otherHas = other.holder();
         for (Sibling sibling : siblings) {
@@ -244,6 +271,26 @@ public final class Versioned {
         Versioned merged = settled(context.join(other.context), kept, policy)
                 .remembering(attributes.join(other.attributes), siblings, other.siblings);
         return merged.equals(this) ? this : merged.equals(other) ? other : merged;
+    }
+
+    /** The join of a reserved key goes by time alone: a round may bring back a dot that some context has seen replaced. */
+    private Versioned later(Versioned other) {
+        Sibling last = other.isLaterThan(this) ? other.last() : last();
+        Versioned merged = new Versioned(
+                context.join(other.context),
+                last == null ? List.of() : List.of(last),
+                attributes.join(other.attributes).without(Attribute.NEEDED_UNTIL));
+        return merged.equals(this) ? this : merged.equals(other) ? other : merged;
+    }
+
+    /** Whether this state's last write wins over that of the other. */
+    boolean isLaterThan(Versioned other) {
+        return last() != null && (other.last() == null || last().compareTo(other.last()) > 0);
+    }
+
+    /** Whether each has seen the other's only sibling. Rounds may leave such states to a cluster that keeps siblings later. */
+    private boolean crosses(Versioned other) {
+        return siblings.size() == 1 && other.siblings.size() == 1 && context.covers(other.last().dot()) && other.context.covers(last().dot());
     }
 
     /** Whether the other state adds nothing to this one. */

@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.testing.NoRounds;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -48,7 +49,7 @@ final class CoordinatorFixture {
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), events);
         this.redelivery =
                 new Redelivery(settings, ports, members::contains, new Backoff(100, 800, () -> 0), node -> {});
-        this.coordinator = new Coordinator(settings, ports, () -> ring, redelivery);
+        this.coordinator = new Coordinator(settings, ports, () -> ring, redelivery, new NoRounds());
     }
 
     /** Three members and a key that node1, node2, node3 hold, in this order. */

@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.testing.NoRounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -38,7 +39,7 @@ class ListCoordinationTest {
                     Retention.FOR_EVER),
             new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
             () -> ring,
-            null);
+            null, new NoRounds());
 
     private Record put(String key, String text) {
         Record record = Versions.first(key, "node1@1", 1_000, text);

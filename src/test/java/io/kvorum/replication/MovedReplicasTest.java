@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.testing.NoRounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
@@ -56,7 +57,7 @@ class MovedReplicasTest {
                 Retention.FOR_EVER);
         redelivery =
                 new Redelivery(settings, ports, after.nodes()::contains, new Backoff(100, 800, () -> 0), node -> {});
-        return new Coordinator(settings, ports, () -> ring, redelivery);
+        return new Coordinator(settings, ports, () -> ring, redelivery, new NoRounds());
     }
 
     private Future<WriteAnswer> write() {

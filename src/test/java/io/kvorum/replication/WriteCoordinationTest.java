@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.testing.NoRounds;
 import static io.kvorum.replication.CoordinatorFixture.DEADLINE;
 import static io.kvorum.replication.CoordinatorFixture.PEER_TIMEOUT;
 import static io.kvorum.replication.CoordinatorFixture.exception;
@@ -254,7 +255,7 @@ class WriteCoordinationTest {
                 () -> {
                     throw new IllegalStateException("no ring");
                 },
-                node.redelivery);
+                node.redelivery, new NoRounds());
 
         assertThat(broken.write(node.request(null, DEADLINE, false)).cause()).hasMessage("no ring");
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");

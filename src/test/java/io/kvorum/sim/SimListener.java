@@ -108,6 +108,9 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void roundEnded(boolean written) {}
+
+    @Override
     public void hedged(String late) {
         saw("hedged");
     }

@@ -16,6 +16,11 @@ public final class RecordedEvents implements ReplicationListener {
     }
 
     @Override
+    public void roundEnded(boolean written) {
+        events.add(written ? "round done" : "round failed");
+    }
+
+    @Override
     public void repaired(String node) {
         events.add("repaired " + node);
     }

@@ -86,7 +86,7 @@ public final class SimulatedCluster {
                 new ReplicationPorts(new PartitionedReplicas(member, this), time.clock(), time.scheduler(), events);
         Backoff backoff = new Backoff(200, 5_000, entropy);
         node.redelivery = new Redelivery(settings, ports, id -> node.starts == start, backoff, dropped -> {});
-        node.coordinator = new Coordinator(settings, ports, () -> ring, node.redelivery);
+        node.coordinator = new Coordinator(settings, ports, () -> ring, node.redelivery, new NoRounds());
     }
 
     public VirtualTime time() {

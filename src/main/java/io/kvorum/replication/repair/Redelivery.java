@@ -189,7 +189,7 @@ public final class Redelivery implements Hints {
                     drop(record);
                     continue;
                 }
-                calls.add(ports.replicas().store(node, record, until).transform(done -> settled(record, done.cause())));
+                calls.add(ports.replicas().copy(node, record, until).transform(done -> settled(record, done.cause())));
             }
             Future.join(calls).onComplete(done -> roundEnded(done.succeeded()));
         }

@@ -126,7 +126,7 @@ public final class TombstonePurge {
                     .map(held -> new Tombstone(
                             held.record().key(),
                             held.digest(),
-                            held.record().versioned().maxTimestamp().millis()))
+                            held.record().versioned().latest().millis()))
                     .toList();
             return askAll(ended, false, part)
                     .compose(agreed -> isInForce() ? askAll(agreed, true, part) : Future.succeededFuture(List.of()))

@@ -226,15 +226,17 @@ public final class Packer {
         in.skip();
         in.number();
         long hash = 0;
+        long timestamps = 0;
         for (long entries = in.number(); entries > 0; entries--) {
             hash = withDot(hash, in);
         }
         for (long siblings = in.number(); siblings > 0; siblings--) {
             hash = withDot(hash, in);
-            in.number();
+            timestamps += in.number();
             in.skipValue();
         }
-        return in.hasMore() ? XXH3.hashLongToLong(hash ^ in.hash(XXH3)) : hash;
+        // Rounds write one dot with several timestamps. Their keys have an attribute, and all others keep the released hash.
+        return in.hasMore() ? XXH3.hashLongToLong((hash + timestamps) ^ in.hash(XXH3)) : hash;
     }
 
     private long withDot(long hash, PackedReader in) {

@@ -1,0 +1,32 @@
+package io.kvorum.quorum;
+
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+
+/**
+ * What the coordinator of a round asks of a replica: to look, to reserve the key, or to write.
+ *
+ * @param list the voter list that the round goes by
+ * @param promise what the replica is to promise; null unless the step reserves
+ * @param record what the replica is to hold; null unless the step writes
+ */
+public record Step(String list, String key, HybridTimestamp promise, Record record) {
+    /** Asks what the replica holds, and changes nothing. */
+    public static Step look(String list, String key) {
+        return new Step(list, key, null, null);
+    }
+
+    /** Asks the replica to take nothing older than the round, and what it holds. */
+    public static Step reserve(String list, String key, HybridTimestamp round) {
+        return new Step(list, key, round, null);
+    }
+
+    /** Asks the replica to hold what the round has decided. */
+    public static Step write(String list, Record record) {
+        return new Step(list, record.key(), null, record);
+    }
+
+    public boolean isLook() {
+        return promise == null && record == null;
+    }
+}

@@ -1,0 +1,25 @@
+package io.kvorum.replication;
+
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Dot;
+import io.vertx.core.Future;
+
+/** The world as rounds see it, beside {@link ReplicationPorts}. Used on the coordinator's loop. */
+public interface RoundPorts {
+    /** See {@link Voters#of}. */
+    Voters.Electorate electorate(String key);
+
+    /** Asks one replica, this node's own included; ends at the latest at the deadline. */
+    Future<Vote> vote(String node, Step step, long deadlineNanos);
+
+    /** A dot that no other write has. */
+    Future<Dot> mintDot(String key);
+
+    /** Lets another node coordinate a linearizable read, in turn with the writes that it coordinates. */
+    Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos);
+
+    /** How long to wait after so many rounds of one request have failed. */
+    long pauseMillis(int failedRounds);
+}

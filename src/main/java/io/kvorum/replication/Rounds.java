@@ -1,0 +1,139 @@
+package io.kvorum.replication;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.AnswerJson;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.HybridClock;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Function;
+
+/** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
+final class Rounds {
+    private final RoundCoordination.Shared shared;
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final LargeReads largeReads;
+    private final KeyQueues queues;
+
+    Rounds(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, LargeReads largeReads) {
+        HybridClock time = new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
+        this.shared = new RoundCoordination.Shared(settings, ports, rounds, hints, time);
+        this.settings = settings;
+        this.ports = ports;
+        this.largeReads = largeReads;
+        this.queues = new KeyQueues(ports);
+    }
+
+    /** @throws KvorumException NEEDS_LWW when a key may have several values */
+    void requirePossible() {
+        if (settings.policy() != ConflictPolicy.LWW) {
+            throw new KvorumException(
+                    FailureCode.NEEDS_LWW,
+                    "Conditional writes and linearizable reads need conflicts=lww, and this cluster keeps siblings; here a write"
+                            + " that sends the \"context\" of a GET keeps what others wrote meanwhile");
+        }
+    }
+
+    
+
+    /** Writes if the request's conditions hold, on a majority and at least {@code w} replicas. */
+    Future<WriteAnswer> write(WriteRequest request, int w) {
+        HybridTimestamp seen = request.context() == null ? HybridTimestamp.ZERO : request.context().timestamp();
+        // Dots are minted in turn: a later one of this actor would cover those that still wait.
+        return inTurn(request.key(), request.deadlineNanos(), own -> shared.rounds().mintDot(request.key())
+                .compose(dot -> write(request, w, Proposal.of(request, dot), seen, own)));
+    }
+
+    /** Completes a plain write that too few replicas took because the key is reserved. Some may hold it, whatever fails here. */
+    Future<WriteAnswer> finish(WriteRequest request, int w, Sibling sent) {
+        return inTurn(request.key(), request.deadlineNanos(), own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own))
+                .recover(failure -> Future.failedFuture(new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
+    }
+
+    private Future<WriteAnswer> write(WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
+        return new RoundCoordination(request.key(), proposal, w, request.deadlineNanos(), shared)
+                .run(above, !proposal.changes(own.last()))
+                .map(decided -> {
+                    Versioned state = decided.versioned();
+                    if (!proposal.standsIn(state)) {
+                        throw request.holdsFor(AnswerJson.onlyValue(state))
+                                ? AnswerJson.notFound(decided, decided.contextOrNull())
+                                : AnswerJson.conditionFailed(decided);
+                    }
+                    return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
+                });
+    }
+
+    /**
+     * Reads linearizably. Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
+     * then queues behind it.
+     *
+     * @param home the node at which the key's rounds queue
+     */
+    Future<ReadAnswer> read(String key, String home, long deadlineNanos) {
+        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look()).compose(settled -> {
+            if (settled != null) {
+                return Future.succeededFuture(settled);
+            }
+            if (home.equals(settings.self())) {
+                return readHere(key, deadlineNanos);
+            }
+            long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
+            return shared.rounds().forwardRead(home, key, halfTime).recover(failure -> readHere(key, deadlineNanos));
+        });
+    }
+
+    /** Reads linearizably, in turn with the writes that this node coordinates. */
+    Future<ReadAnswer> readHere(String key, long deadlineNanos) {
+        return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, true));
+    }
+
+    /** Has a round write what stands, even if a majority agrees: the others may have promised more. */
+    Future<ReadAnswer> rewrite(String key, long deadlineNanos) {
+        return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, false));
+    }
+
+    private RoundCoordination reading(String key, long deadlineNanos) {
+        return new RoundCoordination(key, Proposal.unchanged(), shared.majority(), deadlineNanos, shared);
+    }
+
+    private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
+        return queues.inTurn(key, deadlineNanos, () -> withMemory(key, deadlineNanos, work));
+    }
+
+    /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */
+    private <T> Future<T> withMemory(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
+        return ports.replicas().look(key, Record.SMALL_BYTES, false, deadlineNanos).otherwise(Replicas.Look.UNKNOWN).compose(look -> {
+            Versioned own = look.record() == null ? Versioned.empty() : look.record().versioned();
+            shared.time().observe(own.latest());
+            return look.heldBack() == 0
+                    ? work.apply(own)
+                    : memory(look.heldBack(), deadlineNanos)
+                            .compose(taken -> Coordinator.guarded(() -> work.apply(own)).onComplete(ended -> largeReads.leave(taken)));
+        });
+    }
+
+    private Future<Long> memory(long lineBytes, long deadlineNanos) {
+        LargeReads.Turn turn = largeReads.enter(lineBytes);
+        Promise<Long> taken = Promise.promise();
+        Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
+            largeReads.forget(turn);
+            taken.fail(LargeReads.tooLate(lineBytes));
+        });
+        turn.come().onSuccess(bytes -> {
+            alarm.cancel();
+            ports.scheduler().soon(() -> taken.complete(bytes));
+        });
+        return taken.future();
+    }
+}
