@@ -95,7 +95,7 @@ public final class KeyRequests {
         return bus.ask(new CoordinatorMessages.Write(write), RequestRules.waitMillis(request.timeoutMillis()))
                 .map(answer -> request.operation() == Operation.DELETE
                         ? AnswerJson.deleted(answer, context(answer))
-                        : AnswerJson.written(
+                        : AnswerJson.writtenWithETag(
                                 answer, context(answer), request.options().has(RequestFields.RETURN_BODY)));
     }
 
@@ -112,7 +112,7 @@ public final class KeyRequests {
                         throw AnswerJson.notFound(answer, context);
                     }
                     boolean several = AnswerJson.onlyValue(answer.versioned()) == null;
-                    return withStatus(several ? SEVERAL : OK, AnswerJson.found(answer, context));
+                    return withStatus(several ? SEVERAL : OK, AnswerJson.foundWithETag(answer, context));
                 });
     }
 

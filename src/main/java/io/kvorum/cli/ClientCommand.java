@@ -116,6 +116,19 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     /**
+     * The options of a write with the condition of {@code --if-match}.
+     *
+     * @param etag null when it was not given
+     */
+    final <T> T matching(T options, BiFunction<T, String, T> ifMatch, String etag) {
+        try {
+            return etag == null ? options : ifMatch.apply(options, etag);
+        } catch (IllegalArgumentException e) {
+            throw usage("--if-match takes an ETag as get -o etag prints it, found \"" + etag + "\"");
+        }
+    }
+
+    /**
      * How long a value lives, null when it lasts.
      *
      * @param name what says so

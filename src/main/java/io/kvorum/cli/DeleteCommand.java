@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
             "%nExamples:",
             "  kvorum delete hello",
             "  kvorum delete hello --w all -o json",
+            "  kvorum delete hello --if-match node1@36de369d631f8723:7",
             "  kvorum delete --prefix user:",
             "  kvorum list user: | grep old | xargs kvorum delete",
             "  kvorum delete -- -key-that-begins-with-a-dash"
@@ -50,6 +51,12 @@ final class DeleteCommand extends ClientCommand {
             description = "The context of an earlier answer: what this delete covers.")
     private String context;
 
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Delete only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
     @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
     private String w;
 
@@ -63,7 +70,7 @@ final class DeleteCommand extends ClientCommand {
     @Override
     void execute() {
         List<String> keys = keys();
-        DeleteOptions options = new DeleteOptions(quorum(w), target().timeout(), context);
+        DeleteOptions options = matching(new DeleteOptions(quorum(w), target().timeout(), context), DeleteOptions::ifMatch, ifMatch);
         check(keys);
         if (keys.size() == 1) {
             deleteOne(keys.get(0), options);
@@ -91,6 +98,9 @@ final class DeleteCommand extends ClientCommand {
         }
         if (context != null && keys.size() != 1) {
             throw usage("A --context belongs to one key");
+        }
+        if (ifMatch != null && keys.size() != 1) {
+            throw usage("An --if-match belongs to one key");
         }
         if (keys.isEmpty() && !yes && !console().answered()) {
             throw usage("Nobody is at a terminal to be asked; --yes deletes without a question");

@@ -23,6 +23,12 @@ final class ExpireCommand extends ClientCommand {
             description = "How long the value lives from now on: 90s, 10m, 24h, 7d; none lets it last.")
     private String second;
 
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Change it only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
     @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
     private String w;
 
@@ -36,8 +42,9 @@ final class ExpireCommand extends ClientCommand {
     @Override
     void execute() {
         String key = argument.keyBefore();
-        PutOptions options = new PutOptions(quorum(w), target().timeout(), null, false)
+        PutOptions plain = new PutOptions(quorum(w), target().timeout(), null, false)
                 .ttl(lifetime("TIME", argument.after(second, "TIME")));
+        PutOptions options = matching(plain, PutOptions::ifMatch, ifMatch);
         PutResult result = askKv(client -> client.expire(key, options));
         console()
                 .println(

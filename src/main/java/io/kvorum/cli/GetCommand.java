@@ -17,19 +17,22 @@ import picocli.CommandLine.Option;
             "%nFormats:",
             "  text  the bare value, and a line end after it when it is text (default)",
             "  raw   the value's bytes and nothing else",
-            "  json  the node's whole answer: value, clock, timestamp, context, replicas",
-            "A key with several siblings is a conflict for text and raw; json shows them all.",
+            "  json  the node's whole answer: value, clock, timestamp, context, replicas, etag",
+            "  etag  the value's ETag, for --if-match",
+            "A key with several siblings is a conflict for text, raw and etag; json shows them all.",
             "%nExamples:",
             "  kvorum get hello",
             "  kvorum get photos/cat.png -o raw > cat.png",
             "  kvorum get hello -o json --r all",
+            "  kvorum get hello -o etag --r linearizable",
             "  kvorum get -- -key-that-begins-with-a-dash"
         })
 final class GetCommand extends ClientCommand {
     private enum Output {
         TEXT,
         RAW,
-        JSON;
+        JSON,
+        ETAG;
 
         @Override
         public String toString() {
@@ -40,13 +43,13 @@ final class GetCommand extends ClientCommand {
     @Mixin
     private KeyArgument argument;
 
-    @Option(names = "--r", paramLabel = "R", description = "Answers to wait for: a number, one, quorum or all.")
+    @Option(names = "--r", paramLabel = "R", description = "Answers to wait for: a number, one, quorum or all; or linearizable.")
     private String r;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "text, raw or json.")
+            description = "text, raw, json or etag.")
     private Output output = Output.TEXT;
 
     GetCommand(Console console) {
@@ -78,10 +81,22 @@ final class GetCommand extends ClientCommand {
                     "The key \"" + key + "\" holds several siblings: see them with -o json,"
                             + " then settle it with put --context");
         }
+        if (output == Output.ETAG) {
+            console().println(etag(result));
+            return;
+        }
         byte[] bytes = result.value().bytes();
         console().print(bytes);
         if (output == Output.TEXT && Utf8.isValid(bytes)) {
             console().println("");
         }
+    }
+
+    private static String etag(GetResult result) {
+        if (result.etag() == null) {
+            throw new CliException(
+                    Exit.ERROR, "error", "The answer has no ETag: the node runs an older version, or a proxy removed it");
+        }
+        return result.etag();
     }
 }

@@ -28,6 +28,8 @@ import picocli.CommandLine.Parameters;
             "  kvorum put settings --json '{\"colour\":\"green\"}'",
             "  kvorum put photos/cat.png @cat.png --type image/png",
             "  kvorum put session:7 Ada --ttl 10m",
+            "  kvorum put user:ada Ada --if-absent",
+            "  kvorum put user:ada Lovelace --if-match node1@36de369d631f8723:7",
             "  kvorum put hello @world --raw-value",
             "  kvorum put temperature -- -5",
             "  kvorum put hello \"new world\" --context \"$(kvorum get hello -o json | jq -r .context)\" --w all"
@@ -66,6 +68,15 @@ final class PutCommand extends ClientCommand {
     @Option(names = "--ttl", paramLabel = "TIME", description = "How long the value lives: 90s, 10m, 24h, 7d.")
     private String ttl;
 
+    @Option(names = "--if-absent", description = "Write only if the key has no value; else exit with 4.")
+    private boolean ifAbsent;
+
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Write only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
     @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
     private String w;
 
@@ -81,8 +92,12 @@ final class PutCommand extends ClientCommand {
         if (json && type != null) {
             throw usage("Take --json or --type: the type of a JSON document is that of JSON");
         }
-        PutOptions options = new PutOptions(quorum(w), target().timeout(), context, false)
+        if (ifAbsent && ifMatch != null) {
+            throw usage("Take --if-absent or --if-match: a key without a value has no ETag");
+        }
+        PutOptions plain = new PutOptions(quorum(w), target().timeout(), context, false)
                 .ttl(ttl == null ? null : lifetime("--ttl", ttl));
+        PutOptions options = ifAbsent ? plain.ifAbsent() : matching(plain, PutOptions::ifMatch, ifMatch);
         String key = argument.keyBefore();
         byte[] bytes = bytes(argument.after(second, "VALUE"));
         Value stored = json ? document(bytes) : new Value(bytes, type);

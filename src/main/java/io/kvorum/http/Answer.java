@@ -46,6 +46,11 @@ public record Answer(int status, CharSequence contentType, List<byte[]> parts, S
         return new Answer(204, null, List.of());
     }
 
+    /** 304. */
+    static Answer notModified() {
+        return new Answer(304, null, List.of());
+    }
+
     long length() {
         long length = 0;
         for (byte[] part : parts) {

@@ -3,12 +3,15 @@ package io.kvorum.http;
 import io.kvorum.bus.BatchItem;
 import io.kvorum.bus.KeyRequests;
 import io.kvorum.config.LimitsConfig;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.json.ArrayItems;
 import io.kvorum.json.LineItems;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -61,6 +64,7 @@ final class BatchRoutes {
     }
 
     Future<Answer> post(Exchange exchange) {
+        requireNoCondition(exchange);
         Function<Operation, RequestOptions> others = inQuery(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
         MediaType type = MediaType.parse(header).requireUtf8();
@@ -83,6 +87,18 @@ final class BatchRoutes {
                     : checked(new ArrayItems(WHAT, body))
                             .compose(items -> answer.run(new GivenItems(() -> array(items))));
         });
+    }
+
+    /** If the header were ignored, the items would replace what the client meant to protect. */
+    private static void requireNoCondition(Exchange exchange) {
+        for (RequestField<?> condition : RequestFields.CONDITIONS) {
+            if (exchange.header(condition.header()) != null) {
+                throw new KvorumException(
+                        FailureCode.INVALID_REQUEST,
+                        "A batch has no condition as a whole, found the header " + condition.header()
+                                + "; give each item its own \"" + condition.name() + "\"");
+            }
+        }
     }
 
     private BatchAnswer answer(

@@ -8,6 +8,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.request.AnswerJson;
+import io.kvorum.request.ETags;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
@@ -24,7 +25,6 @@ import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
-import java.util.List;
 
 /** Reads and writes of one key: {@code /kv/:key}. */
 final class KeyRoutes {
@@ -35,9 +35,6 @@ final class KeyRoutes {
     private static final KeyOptions PUT = new KeyOptions(Operation.PUT);
     private static final KeyOptions DELETE = new KeyOptions(Operation.DELETE);
     private static final KeyOptions PATCH = new KeyOptions(Operation.PATCH);
-
-    private static final List<CharSequence> CONDITIONS =
-            List.of(HttpHeaders.createOptimized("If-Match"), HttpHeaders.createOptimized("If-None-Match"));
 
     private static final CharSequence CONTENT_RANGE = HttpHeaders.createOptimized("Content-Range");
 
@@ -105,25 +102,17 @@ final class KeyRoutes {
         String raw = target.options().has(RequestFields.RAW)
                 ? RawForm.type(only.value())
                 : RawForm.typeOrNull(accept, only.value());
+        String etag = ETags.of(only);
+        ETagHeaders.put(exchange, etag);
+        if (ETagHeaders.isKnownToReader(exchange, etag)) {
+            return Answer.notModified();
+        }
         if (raw != null) {
             exchange.putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
             exchange.putHeader(SECURITY_POLICY, SANDBOX);
             return Answer.of(200, raw, only.value().bytes());
         }
         return Answer.json(AnswerJson.found(answer, context));
-    }
-
-    /** Of two clients that each create a key "if none is there" both would be told that they did. */
-    private static void requireNoCondition(Exchange exchange) {
-        for (CharSequence condition : CONDITIONS) {
-            if (exchange.header(condition) != null) {
-                throw new KvorumException(
-                        FailureCode.INVALID_REQUEST,
-                        "Conditional writes are not supported, found the header " + condition
-                                + "; with conflicts=siblings a write that sends the \"context\" of a GET keeps what others"
-                                + " wrote meanwhile");
-            }
-        }
     }
 
     /** Taken for the whole, a part would replace the value (RFC 9110, section 14.5). */
@@ -138,7 +127,6 @@ final class KeyRoutes {
 
     Future<Answer> put(Exchange exchange) {
         Target target = target(PUT, exchange);
-        requireNoCondition(exchange);
         requireWhole(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
         MediaType type = MediaType.parse(header);
@@ -155,6 +143,7 @@ final class KeyRoutes {
     }
 
     private Answer written(Exchange exchange, Target target, WriteAnswer answer) {
+        ETagHeaders.put(exchange, AnswerJson.etagOrNull(answer.versioned()));
         return Answer.json(AnswerJson.written(
                 answer,
                 contextOf(exchange, answer.key(), answer.versioned()),
@@ -187,7 +176,6 @@ final class KeyRoutes {
     }
 
     private Future<WriteAnswer> withoutValue(Exchange exchange, Target target) {
-        requireNoCondition(exchange);
         Accept.of(exchange).require(MediaType.JSON_NAME);
         // As much as a put may have: a context that goes with one must go with the other.
         return exchange.body(maxJson)
@@ -227,15 +215,33 @@ final class KeyRoutes {
                 body.value(),
                 target.options(exchange, body.members()),
                 deadline);
-        return bus.ask(new Write(request), exchange.waitMillis(deadline));
+        Future<WriteAnswer> answer = bus.ask(new Write(request), exchange.waitMillis(deadline));
+        return request.isConditional() ? answer.andThen(done -> showStanding(exchange, done.cause())) : answer;
     }
 
-    /** The context of an answer, also as a header unless it is so long that clients might refuse the headers. */
+    /** A failed condition is answered with the headers that a read would have had. */
+    private void showStanding(Exchange exchange, Throwable failureOrNull) {
+        if (failureOrNull instanceof KvorumException failed && failed.code() == FailureCode.PRECONDITION_FAILED) {
+            if (failed.facts().get("etag") instanceof String etag) {
+                ETagHeaders.put(exchange, etag);
+            }
+            if (failed.facts().get("context") instanceof String context) {
+                putContext(exchange, context);
+            }
+        }
+    }
+
+    /** The context of an answer, which becomes a header too. */
     private String contextOf(Exchange exchange, String key, Versioned versioned) {
         String context = ContextToken.of(versioned).encode(key);
+        putContext(exchange, context);
+        return context;
+    }
+
+    /** Leaves out a context that is so long that clients might refuse the headers. */
+    private void putContext(Exchange exchange, String context) {
         if (context.length() <= maxContextHeader) {
             exchange.putHeader(CONTEXT, context);
         }
-        return context;
     }
 }

@@ -8,6 +8,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Entropy;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
+import io.kvorum.request.ProblemJson;
 import io.kvorum.version.MalformedRecordException;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
@@ -129,7 +130,7 @@ final class PeerHttp {
             JsonObject problem = new JsonObject(response.body());
             FailureCode code =
                     FailureCode.fromCode(problem.getString("code", "")).orElse(FailureCode.OUTCOME_UNKNOWN);
-            return new KvorumException(code, problem.getString("detail", "no detail given"));
+            return new KvorumException(code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
         } catch (RuntimeException notAProblem) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,

@@ -28,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <pre>{"key","value" | "valueBase64",["contentType"],["expires"],"clock":{actor:n},"timestamp","context","replicas":{"n","required",
  * "asked","answered" | "acked","answeredBy" | "ackedBy","strict"}}</pre>
  *
+ * <p>The event bus and batches have no headers, so there an answer about one value has the member {@code etag} too.
+ *
  * <p>A context covers all siblings of the key, so an answer that hands one out shows them all, in {@code siblings}
  * instead of {@code value}: a client that never saw a sibling must not replace it unawares.
  */
@@ -41,6 +43,7 @@ public final class AnswerJson {
     private static final SerializedString CLOCK = new SerializedString("clock");
     private static final SerializedString TIMESTAMP = new SerializedString("timestamp");
     private static final SerializedString CONTEXT = new SerializedString("context");
+    private static final SerializedString ETAG = new SerializedString("etag");
     private static final SerializedString REPLICAS = new SerializedString("replicas");
     private static final SerializedString N = new SerializedString("n");
     private static final SerializedString REQUIRED = new SerializedString("required");
@@ -93,12 +96,27 @@ public final class AnswerJson {
         return only;
     }
 
+    /** The ETag of the key's only value, or null when it has none or several. */
+    public static String etagOrNull(Versioned versioned) {
+        Sibling only = onlyValue(versioned);
+        return only == null ? null : ETags.of(only);
+    }
+
     /**
      * A key that has a value, or several.
      *
      * @param context the token of the answer's state
      */
     public static byte[] found(ReadAnswer answer, String context) {
+        return read(answer, context, null);
+    }
+
+    /** As {@link #found}, with the member {@code etag}. */
+    public static byte[] foundWithETag(ReadAnswer answer, String context) {
+        return read(answer, context, etagOrNull(answer.versioned()));
+    }
+
+    private static byte[] read(ReadAnswer answer, String context, String etag) {
         Sibling only = onlyValue(answer.versioned());
         return JsonBytes.line(valueBytes(answer.versioned().siblings()), json -> {
             text(json, KEY, answer.key());
@@ -113,6 +131,7 @@ public final class AnswerJson {
                 writeTimestamp(json, only.timestamp());
             }
             writeContext(json, context);
+            writeETag(json, etag);
             writeEvidence(json, answer.evidence(), ANSWERED, ANSWERED_BY);
         });
     }
@@ -190,15 +209,20 @@ public final class AnswerJson {
      * @param returnBody whether the value is wanted back
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
-        return write(answer, context, returnBody, false);
+        return write(answer, context, null, returnBody, false);
+    }
+
+    /** As {@link #written}, with the member {@code etag}. */
+    public static byte[] writtenWithETag(WriteAnswer answer, String context, boolean returnBody) {
+        return write(answer, context, etagOrNull(answer.versioned()), returnBody, false);
     }
 
     /** A delete that succeeded. */
     public static byte[] deleted(WriteAnswer answer, String context) {
-        return write(answer, context, false, true);
+        return write(answer, context, null, false, true);
     }
 
-    private static byte[] write(WriteAnswer answer, String context, boolean returnBody, boolean deleted) {
+    private static byte[] write(WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
         List<Sibling> siblings = answer.versioned().siblings();
         return JsonBytes.line(returnBody ? valueBytes(siblings) : 0, json -> {
             text(json, KEY, answer.key());
@@ -216,6 +240,7 @@ public final class AnswerJson {
             writeClock(json, answer.versioned().context());
             writeTimestamp(json, answer.timestamp());
             writeContext(json, context);
+            writeETag(json, etag);
             writeEvidence(json, answer.evidence(), ACKED, ACKED_BY);
         });
     }
@@ -295,6 +320,12 @@ public final class AnswerJson {
         byte[] letters = context.getBytes(StandardCharsets.US_ASCII);
         json.writeFieldName(CONTEXT);
         json.writeRawUTF8String(letters, 0, letters.length);
+    }
+
+    private static void writeETag(JsonGenerator json, String etagOrNull) throws IOException {
+        if (etagOrNull != null) {
+            text(json, ETAG, etagOrNull);
+        }
     }
 
     private static void writeEvidence(

@@ -6,7 +6,9 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -49,6 +51,14 @@ public final class ProblemJson {
                 }
             }
         });
+    }
+
+    /** The facts among the members of a document, for a node that passes the failure of another one on. */
+    public static Map<String, Object> facts(Map<String, Object> document) {
+        Map<String, Object> facts = new LinkedHashMap<>(document);
+        facts.keySet().removeAll(OWN);
+        facts.values().removeIf(Objects::isNull);
+        return facts;
     }
 
     private static void write(JsonGenerator json, Object fact) throws IOException {

@@ -215,6 +215,9 @@ public final class RequestFields {
             Level.LISTS_AND_EXPIRY,
             "`true` answers how many keys there are, and no keys");
 
+    /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
+    public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);
+
     /** What a request is about, which is read by hand. */
     private static final List<RequestField<?>> SUBJECT = List.of(KEY, VALUE, VALUE_BASE64, CONTENT_TYPE);
 

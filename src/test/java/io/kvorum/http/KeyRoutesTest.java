@@ -9,6 +9,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.version.ContextToken;
@@ -622,15 +623,74 @@ class KeyRoutesTest {
         assertThat(api.asked).isEmpty();
     }
 
+    @Test
+    void every_answer_about_one_value_has_its_etag_in_the_header_alone() {
+        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}");
+        assertThat(put.header("ETag")).isEqualTo("\"node1@00:1\"");
+        assertThat(put.json().fieldNames()).doesNotContain("etag");
+        assertThat(api.send("DELETE", "/kv/k").header("ETag")).isNull();
+        assertThat(api.send("GET", "/kv/k").header("ETag")).isNull();
+
+        holds(ApiFixture.text("a"));
+        assertThat(List.of(api.send("GET", "/kv/k"), api.send("HEAD", "/kv/k"), api.send("GET", "/kv/k?raw")))
+                .extracting(answer -> answer.header("ETag"))
+                .containsOnly("\"node1@00:1\"");
+    }
+
     @ParameterizedTest
-    @CsvSource({"If-None-Match, *", "If-Match, *", "if-match, \"a\""})
-    void conditional_writes_are_refused_and_reads_take_no_notice(String header, String condition) {
-        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}", header, condition);
-        assertProblem(put, 400, "invalid_request");
-        assertThat(put.json().getString("detail")).containsIgnoringCase(header).contains("context");
-        assertProblem(api.send("DELETE", "/kv/k", header, condition), 400, "invalid_request");
+    @ValueSource(strings = {"a\r\nSet-Cookie: b", "a\"b", "nöde"})
+    void an_actor_that_no_header_can_hold_leaves_its_value_readable(String actor) {
+        holds(ApiFixture.state(ApiFixture.sibling(actor, 1, Value.text("a"))));
+        RawHttp.Answer answer = api.send("GET", "/kv/k");
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.header("ETag")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "If-None-Match, W/\"node1@00:1\", 304",
+        "If-None-Match, \"node1@00:2\", 200",
+        "If-None-Match, *, 200",
+        "If-None-Match, \"broken, 200",
+        "If-Match, \"a\", 200"
+    })
+    void only_a_reader_that_names_the_very_value_does_not_get_it(String header, String condition, int status) {
+        holds(ApiFixture.text("a"));
+        RawHttp.Answer answer = api.send("GET", "/kv/k", header, condition);
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.header("ETag")).isEqualTo("\"node1@00:1\"");
+        assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
+    }
+
+    @Test
+    void all_lines_of_a_condition_reach_the_coordinator() {
+        api.send("DELETE", "/kv/k", "If-Match", "\"a:1\", W/\"b:2\"", "if-match", "c:3");
+        assertThat(api.lastAsked(WriteRequest.class).options().get(RequestFields.IF_MATCH).tags())
+                .containsExactly("a:1", "b:2", "c:3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"If-Match", "If-None-Match"})
+    void a_condition_that_is_empty_or_misplaced_writes_nothing(String header) {
+        assertProblem(api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}", header, ""), 400, "invalid_request");
+        assertProblem(api.send("DELETE", "/kv/k", header, ""), 400, "invalid_request");
+        assertProblem(api.send("PATCH", "/kv/k?ttl=1", header, ""), 400, "invalid_request");
+        assertProblem(api.sendBody("POST", "/kv", "[{\"key\":\"k\",\"value\":1}]", header, "*"), 400, "invalid_request");
+        String name = header.replace("-", "").replace("If", "if");
+        assertProblem(api.send("DELETE", "/kv/k?" + name + "=*"), 400, "invalid_request");
+        assertProblem(api.sendBody("DELETE", "/kv/k", "{\"" + name + "\":\"*\"}"), 400, "invalid_request");
         assertThat(api.asked).isEmpty();
-        assertThat(api.send("GET", "/kv/k", header, condition).status()).isEqualTo(404);
+    }
+
+    @Test
+    void only_the_read_of_one_key_can_ask_to_be_linearizable() {
+        assertProblem(api.send("DELETE", "/kv/k?w=linearizable"), 400, "invalid_quorum");
+        assertProblem(api.send("GET", "/kv?r=linearizable"), 400, "invalid_quorum");
+        assertThat(api.send("GET", "/kv/k?r=linearisable").json().getString("detail")).contains("linearizable");
+        assertThat(api.asked).isEmpty();
+
+        api.send("GET", "/kv/k?r=linearizable");
+        assertThat(api.lastAsked(ReadRequest.class).isLinearizable()).isTrue();
     }
 
     @Test
