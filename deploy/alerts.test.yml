@@ -129,6 +129,26 @@ tests:
             exp_annotations: {summary: "kv1 cannot write snapshots, and its log grows"}
       - {alertname: KvorumSnapshotsFail, eval_time: 45m, exp_alerts: []}
 
+  - name: missing voters are told of only where conditional writes are refused
+    interval: 1m
+    input_series:
+      - series: kvorum_voters_pending{job="kvorum", instance="kv1"}
+        values: 1x10 0x10
+      - series: kvorum_voters_pending{job="kvorum", instance="kv2"}
+        values: 1x20
+      - series: kvorum_voters_refusals_total{job="kvorum", instance="kv1"}
+        values: 0+5x20
+      - series: kvorum_voters_refusals_total{job="kvorum", instance="kv2"}
+        values: 0x20
+    alert_rule_test:
+      - {alertname: KvorumVotersMissing, eval_time: 3m, exp_alerts: []}
+      - alertname: KvorumVotersMissing
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: kvorum, instance: kv1}
+            exp_annotations: {summary: "kv1 refuses conditional writes: see kvorum cluster status"}
+      - {alertname: KvorumVotersMissing, eval_time: 15m, exp_alerts: []}
+
   - name: a disk and a memory that run out are told of before writes are refused
     interval: 1m
     input_series:

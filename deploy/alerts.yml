@@ -59,6 +59,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lacks data that it once held"
 
+      # Only where somebody is refused: a cluster without conditional writes needs no voters.
+      - alert: KvorumVotersMissing
+        expr: kvorum_voters_pending == 1 and increase(kvorum_voters_refusals_total[10m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses conditional writes: see kvorum cluster status"
+
       - alert: KvorumSnapshotsFail
         expr: increase(kvorum_snapshots_total{result="failed"}[30m]) > 0
         labels: {severity: warning}

@@ -1,15 +1,20 @@
 package io.kvorum.bus;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.bus.Question.AboutKey;
 import io.kvorum.bus.Question.AboutKeys;
 import io.kvorum.bus.Question.AboutNode;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.voters.VoterMessages.Consent;
+import io.kvorum.replication.voters.VoterMessages.Motion;
+import io.kvorum.replication.voters.VoterMessages.Pull;
+import io.kvorum.replication.voters.VoterMessages.Report;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
@@ -68,6 +73,18 @@ public final class CoordinatorMessages {
 
     /** Let a member go; answered once every reachable member was told. */
     public record Leave(String id) implements AboutNode<ClusterView> {}
+
+    /** Make the members the voters without an election; answered when that is on this node's disk. */
+    public record Confirm() implements AboutNode<ClusterView> {}
+
+    /** What another node tells of its voter lists; answered with the same of this one, or null while it cannot take part. */
+    public record HearVoter(Report report) implements AboutNode<Report> {}
+
+    /** A step in the election of the next voter list; answered with null while this node cannot take part. */
+    public record Elect(Motion motion) implements AboutNode<Consent> {}
+
+    /** A new replica's question for reserved keys; answered with null when those of this node do not count. */
+    public record GiveReserved(Pull pull) implements AboutNode<TransferPage> {}
 
     /** Ask for the cluster as this node sees it. */
     public record GetCluster() implements AboutNode<ClusterView> {}

@@ -1,14 +1,15 @@
 package io.kvorum.bus;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.bus.Question.AboutKey;
 import io.kvorum.bus.Question.AboutKeys;
 import io.kvorum.bus.Question.AboutNode;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.storage.Appended;
@@ -146,6 +147,12 @@ public sealed interface StorageMessages {
 
     /** Keep the lives across restarts; answered when they are on disk. */
     public record SaveLives(Lives lives) implements StorageMessages, AboutNode<Void> {}
+
+    /** Keep what this node is as a voter across restarts; answered when it is on disk. */
+    public record SaveVoter(VoterState state) implements StorageMessages, AboutNode<Void> {}
+
+    /** Walk the records that have a promise; as {@link NextSlice}. */
+    public record NextReserved(Predicate<String> wanted, String cursor) implements StorageMessages, AboutNode<Slice> {}
 
     /** Keep the levels across restarts; answered when they are on disk. */
     public record SaveLevels(Levels levels) implements StorageMessages, AboutNode<Void> {}

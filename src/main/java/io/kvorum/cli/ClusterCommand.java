@@ -117,6 +117,25 @@ final class ClusterCommand {
     }
 
     @Command(
+            name = "confirm",
+            description = {
+                "Let conditional writes go on after most voters were lost.",
+                "You declare that no node outside the member list runs, or will ever run again with its data. If one does, two"
+                        + " clients can both win the same conditional write."
+            },
+            footer = {"%nExamples:", "  kvorum cluster confirm", "  kvorum cluster confirm --wait"})
+    static final class Confirm extends Change {
+        Confirm(Console console) {
+            super(console);
+        }
+
+        @Override
+        void execute() {
+            change(client -> client.confirm(), "the members are confirmed");
+        }
+    }
+
+    @Command(
             name = "ring",
             description = "Show each member's share of the ring; -o json lists every token.",
             footer = {"%nExample:", "  kvorum cluster ring"})

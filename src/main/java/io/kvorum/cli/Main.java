@@ -110,6 +110,7 @@ public final class Main {
                 .addSubcommand(new StatusCommand(console))
                 .addSubcommand(new ClusterCommand.Join(console))
                 .addSubcommand(new ClusterCommand.Leave(console))
+                .addSubcommand(new ClusterCommand.Confirm(console))
                 .addSubcommand(new ClusterCommand.Ring(console))
                 .addSubcommand(new ClusterCommand.Owners(console))
                 .addSubcommand(new HelpCommand());

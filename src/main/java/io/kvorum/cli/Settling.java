@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cluster.VotingStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
@@ -17,6 +18,7 @@ final class Settling {
         STARTING("is starting"),
         UNAWARE("has not heard of the change"),
         RECEIVING("receives keys"),
+        ELECTING("follows with its voter list"),
         DONE("");
 
         private final String words;
@@ -61,6 +63,21 @@ final class Settling {
             return Stage.UNAWARE;
         }
         return health.getBoolean("transferring", true) ? Stage.RECEIVING : Stage.DONE;
+    }
+
+    /**
+     * Adds the members whose voter list is changing, for which a node that left may be needed. One that waits for an operator holds nobody up.
+     *
+     * @param status as {@code GET /cluster/status} answers
+     */
+    Settling withVoters(JsonObject status) {
+        for (Object entry : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) entry;
+            if (VotingStatus.CHANGING.equals(node.getJsonObject("voting", new JsonObject()).getString("state"))) {
+                behind.putIfAbsent(node.getString("id"), Stage.ELECTING);
+            }
+        }
+        return this;
     }
 
     /** Whether every member holds all its keys by the list. */

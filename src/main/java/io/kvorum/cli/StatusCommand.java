@@ -5,7 +5,11 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,7 +36,23 @@ final class StatusCommand extends ClientCommand {
     void execute() {
         JsonObject status = ask();
         console()
-                .println(output.json() ? status.encodePrettily() : table(status).toString());
+                .println(output.json() ? status.encodePrettily() : table(status) + voting(status));
+    }
+
+    /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */
+    private static String voting(JsonObject status) {
+        Map<String, List<String>> byReason = new TreeMap<>();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            String reason = node.getJsonObject("voting", new JsonObject()).getString("detail");
+            if (reason != null) {
+                byReason.computeIfAbsent(reason, first -> new ArrayList<>()).add(node.getString("id"));
+            }
+        }
+        StringBuilder lines = new StringBuilder();
+        byReason.forEach((reason, ids) ->
+                lines.append("%n%nConditional writes wait at %s. %s".formatted(String.join(", ", ids), reason)));
+        return lines.toString();
     }
 
     private JsonObject ask() {

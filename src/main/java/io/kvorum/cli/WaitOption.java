@@ -117,8 +117,15 @@ final class WaitOption {
                 if (answer.getLong("epoch", 0L) > list.getLong("epoch", 0L)) {
                     list = answer;
                 }
-                return healths().map(healths -> Settling.of(list, healths));
+                return healths().map(healths -> Settling.of(list, healths)).compose(this::withVoters);
             });
+        }
+
+        /** An older version has neither a status nor voters. */
+        private Future<Settling> withVoters(Settling keys) {
+            return keys.isDone()
+                    ? anyServer.clusterStatus().map(keys::withVoters).otherwise(keys)
+                    : Future.succeededFuture(keys);
         }
 
         /** The servers too: from here a member may have another address than the others know it by, as one in a container has. */

@@ -55,6 +55,14 @@ public final class RawClient {
         return post("/cluster/leave", new JsonObject().put("id", id));
     }
 
+    /**
+     * Makes the members the voters on conditional writes without an election. The caller declares that no node outside the member list
+     * runs, or will ever run again with its data. The answer is that of {@link #clusterNodes()}.
+     */
+    public Future<JsonObject> confirm() {
+        return post("/cluster/confirm", new JsonObject());
+    }
+
     /** {@code {"epoch","vnodes","shares":{id:share},"tokens":[{"token","node"}]}}. */
     public Future<JsonObject> ring() {
         return get("/cluster/ring");

@@ -13,6 +13,7 @@ package io.kvorum.cluster;
  * @param diskFreeBytes room left on the disk of its data directory
  * @param memoryUsedBytes memory that its records take
  * @param memoryLimitBytes memory that its records may take
+ * @param voting how it stands with conditional writes
  */
 public record NodeStatus(
         String state,
@@ -23,7 +24,8 @@ public record NodeStatus(
         Long diskUsedBytes,
         Long diskFreeBytes,
         Long memoryUsedBytes,
-        Long memoryLimitBytes) {
+        Long memoryLimitBytes,
+        VotingStatus voting) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */

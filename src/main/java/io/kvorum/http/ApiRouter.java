@@ -62,6 +62,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         path(Audience.CLUSTER, "/cluster/status").get(cluster.show(new GetClusterStatus(), StatusJson::write));
         path(Audience.CLUSTER, "/cluster/join").post(cluster::join);
         path(Audience.CLUSTER, "/cluster/leave").post(cluster::leave);
+        path(Audience.CLUSTER, "/cluster/confirm").post(cluster::confirm);
         path(Audience.CLUSTER, "/cluster/ring").get(cluster.show(new GetCluster(), ClusterJson::ring));
         path(Audience.CLUSTER, "/cluster/owners/:key").get(cluster::owners);
 

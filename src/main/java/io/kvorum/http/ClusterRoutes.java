@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.bus.CoordinatorMessages.Confirm;
 import io.kvorum.bus.CoordinatorMessages.GetCluster;
 import io.kvorum.bus.CoordinatorMessages.Join;
 import io.kvorum.bus.CoordinatorMessages.Leave;
@@ -24,6 +25,8 @@ final class ClusterRoutes {
             Map.of("id", Kind.TEXT, "address", Kind.TEXT));
 
     private static final JsonShape LEAVE = new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT));
+
+    private static final JsonShape CONFIRM = new JsonShape("The body", "{}", Map.of());
 
     private final NodeBus bus;
     private final RequestRules rules;
@@ -69,6 +72,15 @@ final class ClusterRoutes {
         gate.requireNoStranger(exchange);
         return JsonBodies.read(exchange, LEAVE)
                 .compose(fields -> ask(new Leave(id(fields.text("id")))))
+                .map(ClusterJson::nodes)
+                .map(Answer::json);
+    }
+
+    Future<Answer> confirm(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        return JsonBodies.readOptional(exchange, CONFIRM)
+                .compose(nothing -> ask(new Confirm()))
                 .map(ClusterJson::nodes)
                 .map(Answer::json);
     }

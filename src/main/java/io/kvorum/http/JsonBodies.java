@@ -23,6 +23,13 @@ final class JsonBodies {
         return exchange.body(MAX_BYTES).map(body -> shape.read(withoutMark(body)));
     }
 
+    /** As {@link #read(Exchange, JsonShape)} where a request may have no body, or an empty one: then it yields null. */
+    static Future<JsonFields> readOptional(Exchange exchange, JsonShape shape) {
+        return exchange.declaresBody()
+                ? exchange.body(MAX_BYTES).map(body -> body.length == 0 ? null : shape.read(withoutMark(body)))
+                : Future.succeededFuture();
+    }
+
     /** Reads the body of another node's call, as its row says; to be called by the handler at once. */
     static Future<byte[]> read(Exchange exchange, PeerCall.Route route, KvorumConfig config, long deadlineNanos) {
         if (route.type().equals(PeerCall.Route.LINES)) {

@@ -5,6 +5,7 @@ import io.kvorum.bus.StatusMessages.ClusterStatus;
 import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.protocol.StatusCodec;
 import java.io.IOException;
 
 /** How the members of the cluster are, as JSON. */
@@ -47,5 +48,6 @@ final class StatusJson {
         json.writeObjectField("diskFreeBytes", told == null ? null : told.diskFreeBytes());
         json.writeObjectField("memoryUsedBytes", told == null ? null : told.memoryUsedBytes());
         json.writeObjectField("memoryLimitBytes", told == null ? null : told.memoryLimitBytes());
+        StatusCodec.write(json, told == null ? null : told.voting());
     }
 }

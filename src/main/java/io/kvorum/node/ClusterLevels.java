@@ -17,10 +17,12 @@ final class ClusterLevels implements LevelWatch.Ports {
 
     private final OwnStorage storage;
     private final NodeView view;
+    private final Runnable whenRisen;
 
-    ClusterLevels(OwnStorage storage, NodeView view) {
+    ClusterLevels(OwnStorage storage, NodeView view, Runnable whenRisen) {
         this.storage = storage;
         this.view = view;
+        this.whenRisen = whenRisen;
     }
 
     @Override
@@ -40,6 +42,7 @@ final class ClusterLevels implements LevelWatch.Ports {
 
     @Override
     public void risen(int level) {
+        whenRisen.run();
         for (Level known : Level.values()) {
             if (known.number() == level) {
                 LOG.info("All members speak level {}, and this node uses it from now on: {}", level, known.added());

@@ -1,12 +1,15 @@
 package io.kvorum.node;
 
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.peer.Peers;
 import io.kvorum.replication.LevelWatch;
 import io.kvorum.replication.Membership;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.voters.VoterWatch;
 import io.kvorum.ring.Ring;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
@@ -39,6 +42,20 @@ final class ClusterMeters {
         PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);
         members.changed(membership.topology(), membership.ring(), membership.ring());
         membership.addListener(members);
+    }
+
+    /** Shows whether conditional writes wait for voters. */
+    static void register(MeterRegistry registry, VoterWatch voters) {
+        Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
+                .description("1 while the voters are not the members, or this node has yet to receive keys before it votes")
+                .register(registry);
+        FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
+                .description("Steps of rounds for which this node had no voters, or no vote")
+                .register(registry);
+    }
+
+    private static boolean isPending(VotingStatus status) {
+        return status != null && !status.state().equals(VotingStatus.READY);
     }
 
     /**

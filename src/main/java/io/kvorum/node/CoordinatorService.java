@@ -1,7 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.replication.Voters;
-import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
@@ -29,16 +27,22 @@ import io.kvorum.replication.LifeWatch;
 import io.kvorum.replication.Membership;
 import io.kvorum.replication.OwnEntry;
 import io.kvorum.replication.RangeTransfer;
+import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TransferListener;
+import io.kvorum.replication.Voters;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Cleanup;
 import io.kvorum.replication.repair.Forgetting;
+import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.Redelivery;
 import io.kvorum.replication.repair.TombstonePurge;
+import io.kvorum.replication.voters.VoteGate;
+import io.kvorum.replication.voters.VoterWatch;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -73,6 +77,8 @@ public final class CoordinatorService {
     private final Forgetting forgetting;
     private final Redelivery redelivery;
     private final OpenPromises openPromises;
+    private final ClusterVoters voters;
+    private final VoteGate voteGate;
     private final ClusterRounds rounds;
     private final Coordinator coordinator;
     private final RangeTransfer transfer;
@@ -116,16 +122,8 @@ public final class CoordinatorService {
         this.listeners = listeners;
         membership = new Membership(starting.topology(), config.cluster().vnodes(), storage::save);
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
-        lifeWatch = new LifeWatch(
-                settings.self(),
-                starting.topology(),
-                starting.lives(),
-                settings.spec().w(),
-                new LivesOnDisk(),
-                ports.entropy(),
-                view.readGate(),
-                this::behind);
-        levelWatch = new LevelWatch(starting.topology(), starting.levels(), new ClusterLevels(storage, view));
+        lifeWatch = lifeWatch(settings);
+        levelWatch = new LevelWatch(starting.topology(), starting.levels(), new ClusterLevels(storage, view, () -> voters().goOn()));
         peers = new Peers(
                 ports.wire(),
                 NodeOptions.peers(config, address),
@@ -137,9 +135,11 @@ public final class CoordinatorService {
                 ports.entropy());
         openPromises = new OpenPromises(ports.scheduler(), this::rewrite);
         ReplicationPorts replication = replicationPorts();
-        rounds = rounds(new MemberVoters(view, settings.spec().n()));
+        voters = new ClusterVoters(voterHost(), starting, storage, peers);
+        voteGate = new VoteGate(voters(), membership::ring, view.readGate());
+        rounds = rounds(voteGate);
         antiEntropy = new AntiEntropy(settings, replication, storage::walk, membership::ring);
-        cleanup = new Cleanup(settings, replication, storage::walk, storage::remove, membership::ring);
+        cleanup = new Cleanup(settings, replication, storage::walk, this::giveAway, membership::ring);
         purge = new TombstonePurge(settings, replication, storage::tombstones, this::purge, membership::ring);
         forgetting = new Forgetting(settings, replication, storage::ended, storage::forget, membership::ring);
         redelivery = new Redelivery(
@@ -158,6 +158,34 @@ public final class CoordinatorService {
                 membership);
         listenToMembers();
         matters = nodeHandlers();
+        voters.addTo(matters);
+    }
+
+    private LifeWatch lifeWatch(ReplicationSettings settings) {
+        return new LifeWatch(
+                settings.self(),
+                starting.topology(),
+                starting.lives(),
+                settings.spec().w(),
+                new LivesOnDisk(),
+                ports.entropy(),
+                view.readGate(),
+                this::behind);
+    }
+
+    private VoterWatch.Host voterHost() {
+        return new VoterWatch.Host(
+                config.node().id(),
+                config.placement(),
+                membership::topology,
+                () -> levelWatch.isReached(Level.CONDITIONAL_WRITES),
+                lifeWatch::isConfirmed,
+                ports.scheduler(),
+                ports.entropy());
+    }
+
+    private Future<Boolean> giveAway(Replicas.Held held) {
+        return voteGate.keeps(held.record()) ? Future.succeededFuture(false) : storage.remove(held);
     }
 
     private ReplicationPorts replicationPorts() {
@@ -188,6 +216,7 @@ public final class CoordinatorService {
         membership.addListener((after, before, now) -> {
             view.show(new Layout(after, now));
             after.departed().forEach(redelivery::forget);
+            voters().goOn();
         });
     }
 
@@ -223,7 +252,7 @@ public final class CoordinatorService {
 
         @Override
         public Future<Void> saveLoss() {
-            return transfer.save().compose(saved -> storage.forgetLoss());
+            return transfer.save().compose(saved -> voters().saveLoss()).compose(saved -> storage.forgetLoss());
         }
 
         @Override
@@ -241,6 +270,7 @@ public final class CoordinatorService {
     /** The others hold what this node has lost, its own dots among it. */
     private void behind(Life remembered) {
         listeners.transfer().behind(remembered);
+        voters().lost();
         transfer.lost();
         storage.renewActor();
     }
@@ -261,6 +291,7 @@ public final class CoordinatorService {
         cleanup.start();
         purge.start();
         forgetting.start();
+        voters().goOn();
         levelWatch.goOn();
         ports.scheduler().after(LEVELS_MILLIS, () -> ClusterLevels.report(levelWatch));
         beat();
@@ -289,6 +320,7 @@ public final class CoordinatorService {
             lifeWatch.saveLossAgain();
             levelWatch.goOn();
             ownEntry.correct();
+            voters().beat();
             beat();
         });
     }
@@ -307,6 +339,7 @@ public final class CoordinatorService {
                 .on(CoordinatorMessages.Learn.class, learn -> membership.learn(learn.topology()))
                 .on(CoordinatorMessages.Join.class, join -> announced(membership.join(join.member())))
                 .on(CoordinatorMessages.Leave.class, leave -> announced(membership.leave(leave.id())))
+                .on(CoordinatorMessages.Confirm.class, confirm -> confirm())
                 .on(CoordinatorMessages.GetCluster.class, get -> Future.succeededFuture(views.current()));
     }
 
@@ -337,6 +370,15 @@ public final class CoordinatorService {
 
     private Future<CoordinatorMessages.ClusterView> announced(Future<Topology> change) {
         return change.compose(changed -> peers.announce()).map(told -> views.current());
+    }
+
+    private Future<CoordinatorMessages.ClusterView> confirm() {
+        ReplicationPorts replication = replicationPorts();
+        return levelWatch
+                .reached(Level.CONDITIONAL_WRITES, replication, replication.nanosIn(config.quorum().timeoutMs()))
+                .compose(reached -> peers.announce())
+                .compose(told -> voters().confirm())
+                .map(confirmed -> views.current());
     }
 
     /** Tells the member that the configuration names where this node is; fails when that one refuses it. */
@@ -372,6 +414,11 @@ public final class CoordinatorService {
     /** Other parts of the node add here what they answer; on the coordinator's loop. */
     HandlerTable matters() {
         return matters;
+    }
+
+    /** The voter lists of this node. */
+    public VoterWatch voters() {
+        return voters.watch();
     }
 
     Peers peers() {
@@ -412,6 +459,7 @@ public final class CoordinatorService {
         cleanup.stop();
         purge.stop();
         forgetting.stop();
+        voters().stop();
         openPromises.stop();
     }
 }

@@ -132,9 +132,10 @@ final class CoordinatorVerticle extends VerticleBase {
                 begun.levelWatch(),
                 begun.redelivery(),
                 begun.antiEntropy());
+        ClusterMeters.register(registry, begun.voters());
         meters.watchReads(begun::waitingReads);
         meters.watchEnded(begun::endedRecords);
-        new StatusService(config, begun.membership(), begun.peers(), view.readGate(), clock, registry)
+        new StatusService(config, begun.membership(), begun.peers(), view.readGate(), begun.voters(), clock, registry)
                 .addTo(begun.matters());
         return begun.start().compose(started -> begun.introduce()).onSuccess(known -> begun.open());
     }

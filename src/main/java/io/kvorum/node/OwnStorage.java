@@ -1,26 +1,28 @@
 package io.kvorum.node;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.version.Dot;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.ReadGate;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.RecordWalk;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.storage.Appended;
+import io.kvorum.version.Dot;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -191,6 +193,10 @@ final class OwnStorage {
         return ask(new StorageMessages.SaveLevels(levels));
     }
 
+    Future<Void> save(VoterState state) {
+        return ask(new StorageMessages.SaveVoter(state));
+    }
+
     Future<Void> raise(int level) {
         return ask(new StorageMessages.RaiseLevel(level));
     }
@@ -224,6 +230,21 @@ final class OwnStorage {
                     records.add(new Replicas.Held(record, slice.digests().get(i)));
                 }
                 return Future.succeededFuture(new RecordWalk.Page(records, slice.cursor()));
+            } catch (MalformedRecordException e) {
+                return Future.failedFuture(e);
+            }
+        });
+    }
+
+    /** A page of the records that have a promise; the cursor of the first is null. */
+    Future<TransferPage> reserved(Predicate<String> wanted, String cursor) {
+        return ask(new StorageMessages.NextReserved(wanted, cursor)).compose(slice -> {
+            try {
+                List<Record> records = new ArrayList<>(slice.lines().size());
+                for (byte[] line : slice.lines()) {
+                    records.add(RecordCodec.decode(line));
+                }
+                return Future.succeededFuture(new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE));
             } catch (MalformedRecordException e) {
                 return Future.failedFuture(e);
             }

@@ -4,6 +4,7 @@ import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
 import java.io.IOException;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param settled the last one for which this node held all its key ranges
  * @param lives the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that it speaks and uses, and what it heard of the others'
+ * @param voter what it is as a voter; null when it is a new one
  * @param lostRecords whether recovery had to leave records out
  * @param alwaysAlone whether these data never heard of another node, which might have what they lost
  * @param forgotStarts whether there are records, but no memory of the starts that wrote them
@@ -25,6 +27,7 @@ public record StartingState(
         Topology settled,
         Lives lives,
         Levels levels,
+        VoterState voter,
         boolean lostRecords,
         boolean alwaysAlone,
         boolean forgotStarts,
@@ -49,6 +52,7 @@ public record StartingState(
                 settled,
                 lives,
                 stored.levels(),
+                StartingVoter.under(config, stored.voter(), stored.ports().disk()),
                 stored.lostRecords(),
                 alwaysAlone(files, List.of(start.topology(), settled), lives, self),
                 forgotStarts,

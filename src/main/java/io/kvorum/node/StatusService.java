@@ -17,6 +17,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.voters.VoterWatch;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -31,6 +32,7 @@ final class StatusService {
     private final ClusterViews views;
     private final Peers peers;
     private final ReadGate readGate;
+    private final VoterWatch voters;
     private final MeterRegistry registry;
     private final long memoryLimitBytes;
     private final String version = BuildVersion.read();
@@ -41,11 +43,13 @@ final class StatusService {
             Membership membership,
             Peers peers,
             ReadGate readGate,
+            VoterWatch voters,
             Clock clock,
             MeterRegistry registry) {
         this.views = new ClusterViews(config, membership, peers, clock);
         this.peers = peers;
         this.readGate = readGate;
+        this.voters = voters;
         this.registry = registry;
         this.memoryLimitBytes = NodeOptions.storage(config, false).memory().recordBytes();
     }
@@ -66,7 +70,8 @@ final class StatusService {
                 figure("kvorum.disk.used.bytes"),
                 figure("kvorum.disk.free.bytes"),
                 figure("kvorum.record.memory.bytes"),
-                memoryLimitBytes);
+                memoryLimitBytes,
+                voters.status());
     }
 
     private String state() {

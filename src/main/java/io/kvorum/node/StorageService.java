@@ -12,6 +12,7 @@ import io.kvorum.port.DiskFullException;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.repair.OldRecords;
+import io.kvorum.replication.voters.VoterCodec;
 import io.kvorum.storage.Appended;
 import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
@@ -25,6 +26,7 @@ import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
@@ -35,6 +37,7 @@ public final class StorageService {
 
     private final StorageEngine engine;
     private final StoreWalks walks;
+    private final StoreWalks reservedWalks;
     private final OldRecords old;
     private final StoredVotes votes;
     private final HandlerTable handlers;
@@ -42,6 +45,8 @@ public final class StorageService {
     private StorageService(StorageEngine engine, Retention retention, Clock clock) {
         this.engine = engine;
         this.walks = new StoreWalks(engine::records, clock);
+        this.reservedWalks = new StoreWalks(
+                () -> engine.mayHoldReserved() ? engine.records() : Collections.emptyIterator(), StoredRecord::isReserved, clock);
         this.old = new OldRecords(engine, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.handlers = handlers();
@@ -121,6 +126,8 @@ public final class StorageService {
                 .on(
                         StorageMessages.SaveLevels.class,
                         save -> save(StartingLevels.FILE, save.levels().toJson()))
+                .on(StorageMessages.SaveVoter.class, save -> save(StartingVoter.FILE, VoterCodec.encode(save.state())))
+                .on(StorageMessages.NextReserved.class, this::reserved)
                 .on(StorageMessages.RaiseLevel.class, raise -> raise(raise.level()))
                 .on(StorageMessages.ForgetLoss.class, forget -> forgetLoss())
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
@@ -187,6 +194,10 @@ public final class StorageService {
         return held.length() > look.maxBytes()
                 ? new StorageMessages.Looked(null, null, held.length())
                 : new StorageMessages.Looked(held.record(), look.digested() ? held.digest() : null, 0);
+    }
+
+    private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
+        return Future.succeededFuture(reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, false, next.cursor())));
     }
 
     private StorageMessages.Slice ended(StorageMessages.NextEnded next) {

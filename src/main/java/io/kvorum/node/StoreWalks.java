@@ -33,13 +33,20 @@ final class StoreWalks {
     private static final int SLICE_BYTES = 1 << 20;
 
     private final Supplier<Iterator<StoredRecord>> store;
+    private final Predicate<StoredRecord> only;
     private final Clock clock;
     private final Map<Long, Walk> walks = new LinkedHashMap<>();
     private long opened;
 
     /** @param store begins a walk over all records */
     StoreWalks(Supplier<Iterator<StoredRecord>> store, Clock clock) {
+        this(store, record -> true, clock);
+    }
+
+    /** @param only the records that any of these walks shows */
+    StoreWalks(Supplier<Iterator<StoredRecord>> store, Predicate<StoredRecord> only, Clock clock) {
         this.store = store;
+        this.only = only;
         this.clock = clock;
     }
 
@@ -116,7 +123,7 @@ final class StoreWalks {
                 i < SLICE_LOOKED_AT && lines.size() < SLICE_RECORDS && bytes < SLICE_BYTES && walk.records.hasNext();
                 i++) {
             StoredRecord record = walk.records.next();
-            if (walk.shows(record, now)) {
+            if (only.test(record) && walk.shows(record, now)) {
                 byte[] line = record.line();
                 lines.add(line);
                 bytes += line.length;

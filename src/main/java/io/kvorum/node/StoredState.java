@@ -3,6 +3,7 @@ package io.kvorum.node;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
@@ -15,6 +16,7 @@ import java.io.IOException;
  * @param ports what it was read with
  * @param files the member lists there
  * @param topology the last known member list, with the addresses that the configuration gives; null when there is none
+ * @param voter what it was as a voter; null when it is a new one
  * @param lives the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that this node speaks and uses, and what it heard of the others'
  * @param isEmpty whether it holds no records
@@ -24,6 +26,7 @@ public record StoredState(
         Ports ports,
         TopologyFiles files,
         Topology topology,
+        VoterState voter,
         Lives lives,
         Levels levels,
         boolean isEmpty,
@@ -49,6 +52,7 @@ public record StoredState(
                 ports,
                 files,
                 StartingTopology.read(files, config, address),
+                StartingVoter.read(ports.disk(), recovered.lostRecords()),
                 StartingLives.read(ports.disk(), ports.entropy()),
                 StartingLevels.read(
                         ports.disk(), config, recovered.build().highest().number(), recovered.level()),

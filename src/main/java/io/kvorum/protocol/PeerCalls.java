@@ -2,9 +2,6 @@ package io.kvorum.protocol;
 
 import io.kvorum.bus.CoordinatorMessages.CastVotes;
 import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.request.ReadAnswer;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
@@ -23,10 +20,13 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.Answerer.ByHand;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -161,7 +161,8 @@ public final class PeerCalls {
                     .beforeCatchingUp());
 
     private static final List<PeerCall<?, ?>> ALL = List.of(
-            REPLICATE, FETCH, DIGESTS, PURGEABLE, PURGE, KEYS, COORDINATE, READ, VOTE, TRANSFER, TOPOLOGY, LEARN, PING, STATUS);
+            REPLICATE, FETCH, DIGESTS, PURGEABLE, PURGE, KEYS, COORDINATE, READ, VOTE, TRANSFER, TOPOLOGY, LEARN, PING, STATUS,
+            VoterCalls.REPORT, VoterCalls.ELECT, VoterCalls.RESERVED);
 
     private PeerCalls() {}
 

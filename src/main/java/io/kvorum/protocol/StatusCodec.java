@@ -1,11 +1,14 @@
 package io.kvorum.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 
 /**
  * How a node is, on the wire:
@@ -30,7 +33,19 @@ public final class StatusCodec {
             json.writeObjectField("diskFreeBytes", status.diskFreeBytes());
             json.writeObjectField("memoryUsedBytes", status.memoryUsedBytes());
             json.writeObjectField("memoryLimitBytes", status.memoryLimitBytes());
+            write(json, status.voting());
         });
+    }
+
+    /** Adds {@code "voting":{"list","state","detail"}}, unless there is nothing to tell. */
+    public static void write(JsonGenerator json, VotingStatus votingOrNull) throws IOException {
+        if (votingOrNull != null) {
+            json.writeObjectFieldStart("voting");
+            json.writeStringField("list", votingOrNull.list());
+            json.writeStringField("state", votingOrNull.state());
+            json.writeStringField("detail", votingOrNull.detail());
+            json.writeEndObject();
+        }
     }
 
     /**
@@ -46,14 +61,21 @@ public final class StatusCodec {
         }
         return new NodeStatus(
                 state,
-                json.getValue("version") instanceof String version ? version : null,
+                text(json, "version"),
                 number(json, "level"),
                 epoch,
                 number(json, "keys"),
                 number(json, "diskUsedBytes"),
                 number(json, "diskFreeBytes"),
                 number(json, "memoryUsedBytes"),
-                number(json, "memoryLimitBytes"));
+                number(json, "memoryLimitBytes"),
+                json.getValue("voting") instanceof JsonObject voting
+                        ? new VotingStatus(text(voting, "list"), text(voting, "state"), text(voting, "detail"))
+                        : null);
+    }
+
+    private static String text(JsonObject json, String member) {
+        return json.getValue(member) instanceof String text ? text : null;
     }
 
     private static JsonObject object(Buffer body) throws MalformedRecordException {

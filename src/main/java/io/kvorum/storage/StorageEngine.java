@@ -1,20 +1,20 @@
 package io.kvorum.storage;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.version.Acceptor;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Background;
 import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.version.Acceptor;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
@@ -339,6 +339,11 @@ public final class StorageEngine {
     /** Walks over all durable records; writes may go on meanwhile, and may be seen or not. */
     public Iterator<StoredRecord> records() {
         return store.records();
+    }
+
+    /** See {@link Store#mayHoldReserved}. */
+    public boolean mayHoldReserved() {
+        return store.mayHoldReserved();
     }
 
     /** Shows durable records that nobody has to know of any more, see {@link Store#ended}. */

@@ -123,6 +123,22 @@ class ClusterCommandsTest extends CliTest {
     }
 
     @Test
+    void confirm_shows_the_members_and_exits_5_while_one_is_silent() {
+        node.route("POST /cluster/confirm", 200, members);
+        assertThat(run("cluster", "confirm").succeeded().lines()).hasSize(3);
+        node.failWith(FailureCode.VOTERS_UNAVAILABLE);
+        run("cluster", "confirm").failed(5, "voters_unavailable");
+    }
+
+    @Test
+    void status_says_once_what_conditional_writes_wait_for() {
+        JsonObject status = members.copy();
+        status.getJsonArray("nodes").forEach(member -> ((JsonObject) member).put("voting", new JsonObject().put("detail", "Start node3")));
+        node.route("GET /cluster/status", 200, status);
+        assertThat(run("cluster", "status").succeeded().lines()).hasSize(5).endsWith("Conditional writes wait at node1, node-two. Start node3");
+    }
+
+    @Test
     void ring_shows_shares_and_token_counts() {
         JsonObject ring = new JsonObject()
                 .put("epoch", 4)

@@ -59,6 +59,20 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
+    void a_leave_waits_for_a_voter_list_that_changes_but_not_for_one_that_needs_an_operator() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        node.routeInTurn("GET /cluster/status", voting("changing"), voting("waiting"));
+        assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
+                .containsExactly(
+                        "kvorum: waiting: node4 follows with its voter list",
+                        "kvorum: every member holds its keys; node5 may be stopped");
+    }
+
+    private static JsonObject voting(String state) {
+        return JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", JsonObject.of("state", state))));
+    }
+
+    @Test
     void the_list_that_counts_is_the_newest() {
         other.stop();
         node.route(

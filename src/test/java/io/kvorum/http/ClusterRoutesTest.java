@@ -2,6 +2,7 @@ package io.kvorum.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.CoordinatorMessages.Confirm;
 import io.kvorum.bus.CoordinatorMessages.Join;
 import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.bus.StorageMessages.Stats;
@@ -92,6 +93,16 @@ class ClusterRoutesTest {
         RawHttp.Answer left = api.sendBody("POST", "/cluster/leave", "{\"id\":\"node4\"}");
         assertThat(left.status()).isEqualTo(200);
         assertThat(api.lastAsked(Leave.class).id()).isEqualTo("node4");
+    }
+
+    @Test
+    void confirm_takes_no_body_or_an_empty_one() {
+        assertProblem(api.sendBody("POST", "/cluster/confirm", "{\"id\":\"node4\"}"), 400, "invalid_request");
+        assertThat(api.asked).isEmpty();
+        assertThat(api.send("POST", "/cluster/confirm").json().getJsonArray("nodes")).hasSize(2);
+        assertThat(api.sendBody("POST", "/cluster/confirm", "").status()).isEqualTo(200);
+        assertThat(api.sendBody("POST", "/cluster/confirm", "{}").status()).isEqualTo(200);
+        assertThat(api.asked).hasSize(3).containsOnly(new Confirm());
     }
 
     @Test

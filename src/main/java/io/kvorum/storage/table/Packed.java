@@ -102,6 +102,23 @@ public final class Packed {
         return in.number();
     }
 
+    /** Whether anything stands behind the siblings; reads no value. */
+    boolean hasKeyAttributes() {
+        PackedReader in = content();
+        in.skip();
+        in.number();
+        for (long numbers = 2 * in.number(); numbers > 0; numbers--) {
+            in.number();
+        }
+        for (long siblings = in.number(); siblings > 0; siblings--) {
+            in.number();
+            in.number();
+            in.number();
+            in.skipValue();
+        }
+        return in.hasMore();
+    }
+
     /** For those who only count. */
     static long facts(int lineLength, boolean hasValue, boolean ends) {
         return (long) lineLength << 2 | (ends ? 2 : 0) | (hasValue ? 1 : 0);

@@ -35,6 +35,7 @@ public final class Store {
     private long changes;
 
     private long removedBytes;
+    private boolean mayHoldReserved;
 
     /** @param seed of the hash of keys: a snapshot is read back fastest into a store of the seed of the one it was taken of */
     public Store(long seed, MemorySettings memory) {
@@ -70,12 +71,14 @@ public final class Store {
     }
 
     public void put(Record record) {
+        mayHoldReserved |= !record.versioned().attributes().isEmpty();
         table.put(packer.pack(utf8(record.key()), record));
         changed();
     }
 
     /** Puts a record that was read back, unless the key has one already; says whether it did. */
     public boolean putIfAbsent(PlainLine line) {
+        mayHoldReserved |= line.keyAttributesFrom() < line.keyAttributesTo();
         boolean isNew = table.putIfAbsent(packer.pack(line));
         changed();
         return isNew;
@@ -141,6 +144,11 @@ public final class Store {
     /** Bytes to reckon with for the records: what they take, their keys' entries and index, and as many gaps as there may be. */
     public long claimedMemory() {
         return claimed;
+    }
+
+    /** False while no key ever had attributes, of which a promise is one: then nobody has to look for reserved keys. */
+    public boolean mayHoldReserved() {
+        return mayHoldReserved;
     }
 
     /** Length of the lines of all records removed so far. */
@@ -269,6 +277,11 @@ public final class Store {
         @Override
         public HybridTimestamp timestamp() {
             return Packer.timestamp(packed());
+        }
+
+        @Override
+        public boolean isReserved() {
+            return packed().hasKeyAttributes() && StoredRecord.super.isReserved();
         }
 
         @Override

@@ -25,6 +25,11 @@ public interface StoredRecord {
     /** The highest timestamp among its siblings. */
     HybridTimestamp timestamp();
 
+    /** Whether the key has a promise. */
+    default boolean isReserved() {
+        return record().versioned().isReserved();
+    }
+
     /** What tells it from any other record of its key; made with every call. */
     RecordDigest digest();
 

@@ -1,0 +1,29 @@
+package io.kvorum.cluster;
+
+import io.kvorum.ring.Placement;
+
+/**
+ * All that a node remembers as a voter.
+ *
+ * @param placement by which the lists give keys to voters
+ * @param pledge for the list that is to follow the one in force
+ */
+public record VoterState(Placement placement, Franchise franchise, Pledge pledge) {
+    public Voter voter() {
+        return franchise.voter();
+    }
+
+    public VoterLists lists() {
+        return franchise.lists();
+    }
+
+    /** The same with another franchise. A pledge binds one voter in one election. */
+    public VoterState with(Franchise next) {
+        boolean binds = next.voter().equals(voter()) && next.lists().endsLike(lists());
+        return new VoterState(placement, next, binds ? pledge : Pledge.NONE);
+    }
+
+    public VoterState with(Pledge next) {
+        return new VoterState(placement, franchise, next);
+    }
+}

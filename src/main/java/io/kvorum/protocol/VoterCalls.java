@@ -1,0 +1,98 @@
+package io.kvorum.protocol;
+
+import io.kvorum.bus.CoordinatorMessages.Elect;
+import io.kvorum.bus.CoordinatorMessages.GiveReserved;
+import io.kvorum.bus.CoordinatorMessages.HearVoter;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.protocol.Answerer.ByPart;
+import io.kvorum.protocol.PeerCall.Route;
+import io.kvorum.replication.TransferPage;
+import io.kvorum.replication.voters.VoterCodec;
+import io.kvorum.replication.voters.VoterMessages.Consent;
+import io.kvorum.replication.voters.VoterMessages.Motion;
+import io.kvorum.replication.voters.VoterMessages.Pull;
+import io.kvorum.replication.voters.VoterMessages.Report;
+import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.Record;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/**
+ * The rows of {@link PeerCalls} about voter lists. A node that cannot take part at present answers each with 204.
+ *
+ * <p>None of them spreads a member list. They go to nodes that have left too, and two halves that removed each other would merge their
+ * lists into one without members.
+ */
+public final class VoterCalls {
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    /** The sender's voter lists, and what it lacks by them; answered with the same of the other. */
+    public static final PeerCall<Report, Report> REPORT = new PeerCall<>(
+            route("/internal/voters"),
+            report -> Buffer.buffer(VoterCodec.encode(report)),
+            (report, body) -> answer(body, VoterCodec::report),
+            ByPart.<Report, HearVoter>of(
+                            HearVoter.class,
+                            (body, rules, deadline) -> new HearVoter(request(body, VoterCodec::report)),
+                            Route.JSON,
+                            VoterCodec::encode)
+                    .beforeCatchingUp());
+
+    /** A step in the election of the next voter list. */
+    public static final PeerCall<Motion, Consent> ELECT = new PeerCall<>(
+            route("/internal/elect"),
+            motion -> Buffer.buffer(VoterCodec.encode(motion)),
+            (motion, body) -> answer(body, VoterCodec::consent),
+            ByPart.<Consent, Elect>of(
+                            Elect.class,
+                            (body, rules, deadline) -> new Elect(request(body, VoterCodec::motion)),
+                            Route.JSON,
+                            VoterCodec::encode)
+                    .beforeCatchingUp());
+
+    /** The next page of the reserved keys that the sender needs before it votes. */
+    public static final PeerCall<Pull, TransferPage> RESERVED = new PeerCall<>(
+            route("/internal/reserved"),
+            pull -> Buffer.buffer(VoterCodec.encode(pull)),
+            (pull, body) -> answer(body, TransferCodec::decodePage),
+            ByPart.of(
+                            GiveReserved.class,
+                            (body, rules, deadline) -> new GiveReserved(request(body, VoterCodec::pull)),
+                            Route.LINES,
+                            VoterCalls::page)
+                    .beforeCatchingUp());
+
+    private VoterCalls() {}
+
+    private interface Decoder<T> {
+        T decode(byte[] body) throws MalformedRecordException;
+    }
+
+    private static Route route(String path) {
+        return Route.post(path, Route.JSON, config -> MAX_BYTES);
+    }
+
+    private static <T> T request(byte[] body, Decoder<T> decoder) {
+        try {
+            return decoder.decode(body);
+        } catch (MalformedRecordException e) {
+            throw new KvorumException(
+                    e.checksumFailed() ? FailureCode.BAD_CHECKSUM : FailureCode.INVALID_REQUEST,
+                    "The message about voters cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static <T> T answer(Buffer body, Decoder<T> decoder) throws MalformedRecordException {
+        return body == null || body.length() == 0 ? null : decoder.decode(body.getBytes());
+    }
+
+    private static byte[] page(TransferPage page) {
+        List<byte[]> lines = page.records().stream().map(Record::line).toList();
+        Buffer body = Buffer.buffer();
+        TransferCodec.encodePage(new StorageMessages.Slice(lines, List.of(), page.cursor(), page.total()), page.state())
+                .forEach(body::appendBytes);
+        return body.getBytes();
+    }
+}

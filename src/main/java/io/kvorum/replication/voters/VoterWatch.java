@@ -1,0 +1,319 @@
+package io.kvorum.replication.voters;
+
+import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterList;
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.voters.VoterMessages.Consent;
+import io.kvorum.replication.voters.VoterMessages.Motion;
+import io.kvorum.replication.voters.VoterMessages.Pull;
+import io.kvorum.replication.voters.VoterMessages.Report;
+import io.kvorum.ring.Placement;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Makes the voter list follow the member list. Whenever this node has news it tells the others, and takes the step that their answers
+ * allow ({@link Census}). A cluster at rest sends nothing.
+ */
+public final class VoterWatch {
+    /** For so many beats after news or a refusal, what failed is tried again with each. A change that takes longer is waiting. */
+    private static final int EAGER_BEATS = 8;
+
+    /** Later it is tried with one of so many. */
+    private static final int SLOW_BEATS = 10;
+
+    /** Five minutes. Nodes that have left are called no longer, until there is news or a refusal. */
+    private static final int PATIENT_BEATS = 600;
+
+    private static final long FIRST_RETRY_MILLIS = 100;
+    private static final long MAX_RETRY_MILLIS = 2_000;
+
+    private final Host host;
+    private final VoterPorts ports;
+    private final VoterFile file;
+    private final Canvass canvass;
+    private final Election election;
+    private final Backoff backoff;
+    private final Map<Long, Intake> intakes = new TreeMap<>();
+    private Report told;
+    private String warned;
+    private long beats;
+    private long newsBeat;
+    private long refusalBeat = -PATIENT_BEATS;
+    private int failedElections;
+    private boolean electing;
+    private boolean stepDue;
+    private boolean stopped;
+
+    /** Both are read by scrapes of the metrics. */
+    private volatile VotingStatus status;
+
+    private final LongAdder refusals = new LongAdder();
+
+    /**
+     * The node that the watch is a part of.
+     *
+     * @param topology the member list in force
+     * @param levelReached whether all members know conditional writes; nothing is sent or written before
+     * @param trusted whether it is known if the node holds what it once acknowledged
+     */
+    public record Host(String id, Placement placement, Supplier<Topology> topology, BooleanSupplier levelReached, BooleanSupplier trusted, Scheduler scheduler, Entropy entropy) {}
+
+    /** @param stored as it is on disk; null when there is nothing */
+    public VoterWatch(Host host, VoterState stored, VoterPorts ports) {
+        this.host = host;
+        this.ports = ports;
+        this.file = new VoterFile(host.id(), host.placement(), stored, ports::save, host.entropy(), this::goOn);
+        this.canvass = new Canvass(this::exchange, this::goOn);
+        this.election = new Election(file, ports::propose);
+        this.backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, host.entropy());
+    }
+
+    VoterState state() {
+        return file.state();
+    }
+
+    /** Null while not all members know conditional writes. Callable from any thread. */
+    public VotingStatus status() {
+        return status;
+    }
+
+    /** How often this node had no voters for a round, or no vote in it. Callable from any thread. */
+    public long refusals() {
+        return refusals.sum();
+    }
+
+    private boolean takesPart() {
+        return !stopped && host.levelReached().getAsBoolean() && host.trusted().getAsBoolean() && state() != null;
+    }
+
+    private Report report() {
+        Topology topology = host.topology().get();
+        return new Report(state().franchise(), topology.memberIds(), topology.departed().size());
+    }
+
+    /** This node lost data, and with them its vote. */
+    public void lost() {
+        file.lose();
+    }
+
+    /** Completes when the next start cannot take this node for the voter that it was before a loss. */
+    public Future<Void> saveLoss() {
+        return file.saveLoss();
+    }
+
+    /** Begins nothing new. */
+    public void stop() {
+        stopped = true;
+        intakes.values().forEach(Intake::stop);
+    }
+
+    /** To be called twice a second: what failed is tried again. */
+    public void beat() {
+        long quiet = ++beats - Math.max(newsBeat, refusalBeat);
+        if (takesPart() && (quiet <= EAGER_BEATS || beats % SLOW_BEATS == 0)) {
+            Topology topology = host.topology().get();
+            Census census = canvass.census(report());
+            // A node that has left still takes clients' requests, and nobody tells it of later lists.
+            boolean curious = !census.isAtRest() || !topology.isMember(host.id());
+            canvass.askAgain(node -> topology.isMember(node) ? curious || !census.answers(node) : quiet <= PATIENT_BEATS);
+            intakes.values().forEach(Intake::tryAgain);
+        }
+        goOn();
+    }
+
+    /** To be called when something has changed that the {@link Host} tells. */
+    public void goOn() {
+        if (!stepDue && !stopped && host.levelReached().getAsBoolean()) {
+            stepDue = true;
+            host.scheduler().after(0, this::step);
+        }
+    }
+
+    private void step() {
+        stepDue = false;
+        if (!takesPart()) {
+            if (!stopped && host.trusted().getAsBoolean() && file.isIdle()) {
+                file.create();
+            }
+            show(VoterLists.NONE, Hindrance.STARTING);
+            return;
+        }
+        Report own = report();
+        noteNews(own);
+        canvass.tell(others(own), own);
+        Census census = canvass.census(own);
+        receive(census);
+        if (file.isIdle()) {
+            decide(census);
+        }
+        List<String> troubles = intakes.values().stream().flatMap(Intake::troubles).distinct().toList();
+        show(own.lists(), Hindrance.of(census, host.placement().n(), troubles));
+    }
+
+    private void noteNews(Report own) {
+        if (!own.lists().isEmpty() && (told == null || !told.lists().endsLike(own.lists()))) {
+            failedElections = 0;
+            ports.changed(own.lists());
+        }
+        if (!own.equals(told)) {
+            told = own;
+            newsBeat = beats;
+        }
+    }
+
+    /** The other members, and the voters that may still have to vote or to give keys. */
+    private Set<String> others(Report own) {
+        Set<String> nodes = new TreeSet<>(own.members());
+        own.lists().lists().forEach(list -> nodes.addAll(list.ids()));
+        nodes.remove(host.id());
+        return nodes;
+    }
+
+    private void receive(Census census) {
+        intakes.values().stream().filter(intake -> !intake.isNeededBy(state())).forEach(Intake::stop);
+        intakes.values().removeIf(intake -> !intake.isNeededBy(state()));
+        for (long number : census.own().franchise().lacking().keySet()) {
+            intakes.computeIfAbsent(number, first -> new Intake(number, file, ports, this::goOn))
+                    .goOn(census, host.placement());
+        }
+    }
+
+    private void decide(Census census) {
+        if (census.mayFound(host.placement().n())) {
+            file.learn(census.founding(!census.lists().isEmpty(), host.entropy()));
+        } else if (!census.lists().isSettled() && census.allHaveReceived()) {
+            file.learn(census.lists().asSettled());
+        } else if (!electing && nextList(census) != null) {
+            electing = true;
+            // Proposers that begin together refuse each other, so all but one wait a moment.
+            boolean leads = failedElections == 0 && census.supporters().get(0).equals(census.own().voter());
+            host.scheduler().after(leads ? 0 : backoff.delayMillis(failedElections + 1), this::elect);
+        }
+    }
+
+    private VoterList nextList(Census census) {
+        return census.nextList(host.placement().n(), state().pledge().accepted());
+    }
+
+    private void elect() {
+        VoterList wish = takesPart() ? nextList(canvass.census(report())) : null;
+        if (wish == null) {
+            electing = false;
+            return;
+        }
+        election.propose(wish).onComplete(ended -> {
+            electing = false;
+            failedElections = ended.succeeded() ? 0 : failedElections + 1;
+            goOn();
+        });
+    }
+
+    private void show(VoterLists lists, Hindrance found) {
+        String name = lists.isEmpty() ? null : lists.name();
+        if (found == null) {
+            warned = null;
+            status = new VotingStatus(name, VotingStatus.READY, null);
+            return;
+        }
+        Hindrance hindrance = file.isFailing() ? Hindrance.DISK : found;
+        boolean moves = beats - newsBeat <= EAGER_BEATS || intakes.values().stream().anyMatch(Intake::isFlowing);
+        status = new VotingStatus(name, moves && hindrance.mayPass() ? VotingStatus.CHANGING : VotingStatus.WAITING, hindrance.text());
+        if (!moves && beats - refusalBeat <= EAGER_BEATS && !hindrance.text().equals(warned)) {
+            warned = hindrance.text();
+            ports.stalled(warned);
+        }
+    }
+
+    /** The refusal of a round, which says what is waited for. */
+    KvorumException refuse(String what) {
+        refusals.increment();
+        refusalBeat = beats;
+        String why = status == null || status.detail() == null ? "The voters are changing: try again" : status.detail();
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + ". " + why);
+    }
+
+    /** Yields the node's answer once its lists are learnt, as far as the disk takes them; null when it gives none. */
+    private Future<Report> exchange(String node, Report own) {
+        return ports.exchange(node, own)
+                .otherwiseEmpty()
+                .compose(theirs -> theirs == null || !takesPart()
+                        ? Future.succeededFuture()
+                        : learn(theirs).otherwiseEmpty().map(theirs));
+    }
+
+    /**
+     * A node that is no member may belong to another cluster of the same name by now. It can tell how this node's lists go on, but
+     * cannot replace them.
+     */
+    private Future<VoterState> learn(Report theirs) {
+        Topology topology = host.topology().get();
+        String node = theirs.voter().id();
+        boolean counts = state().lists().isEmpty()
+                ? topology.knows(node)
+                : topology.isMember(node) || theirs.lists().isInLineWith(state().lists());
+        return file.learn(counts ? theirs.lists() : VoterLists.NONE);
+    }
+
+    /** Answers another node's report with this one's; with null while this node cannot take part. */
+    public Future<Report> hear(Report theirs) {
+        if (!takesPart()) {
+            goOn();
+            return Future.succeededFuture();
+        }
+        return learn(theirs).otherwiseEmpty().map(learnt -> {
+            canvass.calledBy(theirs);
+            goOn();
+            return takesPart() ? report() : null;
+        });
+    }
+
+    /** Answers a step of an election; with null while this node cannot take part. */
+    public Future<Consent> consider(Motion motion) {
+        return takesPart()
+                ? election.consider(motion).map(consent -> takesPart() ? consent : null).otherwiseEmpty()
+                : Future.succeededFuture();
+    }
+
+    /** Whether this node's reserved keys count for the one who asks so. */
+    public boolean gives(Pull pull) {
+        return takesPart() && state().voter().equals(pull.from()) && Census.gives(state().lists(), pull.number(), pull.list());
+    }
+
+    /**
+     * Makes the members the voters without an election: an operator has declared that no other node will ever run with its data.
+     *
+     * @return completes when the list is on this node's disk; fails, with nothing changed, unless all members answer
+     */
+    public Future<Void> confirm() {
+        if (!takesPart()) {
+            Hindrance hindrance = file.isFailing() ? Hindrance.DISK : Hindrance.STARTING;
+            return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, hindrance.text()));
+        }
+        Report own = report();
+        List<Future<Report>> answers = others(own).stream().map(node -> exchange(node, own)).toList();
+        return Future.all(answers).compose(all -> {
+            if (!takesPart()) {
+                return confirm();
+            }
+            Census census = Census.of(report(), answers.stream().map(Future::result).toList());
+            return Confirmation.isNeeded(census, host.placement().n())
+                    ? file.learn(census.founding(true, host.entropy())).mapEmpty()
+                    : Future.succeededFuture();
+        });
+    }
+}

@@ -1,0 +1,117 @@
+package io.kvorum.ring;
+
+import io.kvorum.version.WholeNumber;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** A set of positions on the ring, and so of keys. Written as {@code 0-17,905-4294967296}, each end left out. Immutable. */
+public final class KeyRanges {
+    public static final KeyRanges NONE = new KeyRanges();
+    public static final KeyRanges ALL = new KeyRanges(0, KeyHash.POSITIONS);
+
+    /** Rising: where the first range begins, where it has ended, where the second begins, and so on. */
+    private final long[] borders;
+
+    private KeyRanges(long... borders) {
+        this.borders = borders;
+    }
+
+    /** The keys of which the node is one of {@code n} replicas. */
+    public static KeyRanges of(Ring ring, String node, int n) {
+        long[] starts = LongStream.concat(
+                        LongStream.of(0, KeyHash.POSITIONS), ring.tokens().stream().mapToLong(token -> token.position() + 1))
+                .toArray();
+        return where(starts, at -> at < KeyHash.POSITIONS && ring.at(at, n).contains(node));
+    }
+
+    /** The keys that are in {@code least} of these sets or more. */
+    public static KeyRanges inAtLeast(int least, Collection<KeyRanges> sets) {
+        long[] starts = sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
+        return least == 0 ? ALL : where(starts, at -> sets.stream().filter(set -> set.contains(at)).count() >= least);
+    }
+
+    /** @param starts all positions at which the test may come out otherwise than just before */
+    private static KeyRanges where(long[] starts, LongPredicate isIn) {
+        LongStream.Builder borders = LongStream.builder();
+        boolean inside = false;
+        for (long at : Arrays.stream(starts).sorted().distinct().toArray()) {
+            if (isIn.test(at) != inside) {
+                borders.add(at);
+                inside = !inside;
+            }
+        }
+        return new KeyRanges(borders.build().toArray());
+    }
+
+    public KeyRanges plus(KeyRanges other) {
+        return inAtLeast(1, List.of(this, other));
+    }
+
+    public KeyRanges within(KeyRanges other) {
+        return inAtLeast(2, List.of(this, other));
+    }
+
+    public KeyRanges minus(KeyRanges other) {
+        long[] starts = LongStream.concat(Arrays.stream(borders), Arrays.stream(other.borders)).toArray();
+        return where(starts, at -> contains(at) && !other.contains(at));
+    }
+
+    public boolean isEmpty() {
+        return borders.length == 0;
+    }
+
+    public boolean contains(String key) {
+        return !isEmpty() && contains(KeyHash.hash(key));
+    }
+
+    private boolean contains(long position) {
+        int found = Arrays.binarySearch(borders, position);
+        int passed = found >= 0 ? found + 1 : -found - 1;
+        return passed % 2 == 1;
+    }
+
+    /**
+     * Reads what {@link #toString} wrote.
+     *
+     * @throws IllegalArgumentException when the text is anything else
+     */
+    public static KeyRanges parse(String text) {
+        if (text.isEmpty()) {
+            return NONE;
+        }
+        long[] borders = Arrays.stream(text.split("[-,]", -1)).mapToLong(WholeNumber::parse).toArray();
+        KeyRanges ranges = new KeyRanges(borders);
+        if (borders.length % 2 == 1
+                || borders[0] < 0
+                || borders[borders.length - 1] > KeyHash.POSITIONS
+                || IntStream.range(1, borders.length).anyMatch(i -> borders[i] <= borders[i - 1])
+                || !ranges.toString().equals(text)) {
+            throw new IllegalArgumentException("key ranges are rising positions on the ring, like 0-17,905-1200");
+        }
+        return ranges;
+    }
+
+    @Override
+    public boolean equals(Object o) {
+        return o instanceof KeyRanges other && Arrays.equals(borders, other.borders);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(borders);
+    }
+
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(",");
+        for (int i = 0; i < borders.length; i += 2) {
+            text.add(borders[i] + "-" + borders[i + 1]);
+        }
+        return text.toString();
+    }
+}
