@@ -5,6 +5,7 @@ import { targets } from './env.js';
 
 const found = http.expectedStatuses(200);
 const foundOrNot = http.expectedStatuses(200, 404);
+const heldOrNot = http.expectedStatuses(200, 412);
 
 // context: the token of the version this write replaces, or null for the first write of the key.
 export function put(key, value, context) {
@@ -49,6 +50,35 @@ export function remove(key, context) {
     tags: { name: 'DELETE /kv/:key', op: 'delete' },
     responseCallback: found,
   });
+}
+
+// condition: the header If-Match or If-None-Match. op: what the write is for.
+export function putIf(key, body, condition, op) {
+  return http.put(urlOf(key), JSON.stringify(body), {
+    headers: { 'Content-Type': 'application/json', ...condition },
+    tags: { name: 'PUT /kv/:key', op },
+    responseCallback: heldOrNot,
+  });
+}
+
+export function removeIf(key, condition, op) {
+  return http.del(urlOf(key), null, {
+    headers: condition,
+    tags: { name: 'DELETE /kv/:key', op },
+    responseCallback: heldOrNot,
+  });
+}
+
+export function getLinearizable(key) {
+  return http.get(`${urlOf(key)}?r=linearizable`, {
+    headers: { Accept: 'application/json' },
+    tags: { name: 'GET /kv/:key', op: 'get' },
+    responseCallback: foundOrNot,
+  });
+}
+
+export function etagOf(response) {
+  return response.headers.Etag;
 }
 
 export function contextOf(response) {

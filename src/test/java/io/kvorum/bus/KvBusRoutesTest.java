@@ -96,6 +96,7 @@ class KvBusRoutesTest {
                         .put("clock", new JsonObject().put("a", 1))
                         .put("timestamp", "1763846033123.00007")
                         .put("context", ContextToken.of(world).encode("hello"))
+                        .put("etag", "a:1")
                         .put(
                                 "replicas",
                                 new JsonObject()

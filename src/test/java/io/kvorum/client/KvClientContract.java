@@ -249,6 +249,8 @@ abstract class KvClientContract {
         assertThat(failed.requestId()).contains("request-7");
         if (code.outcome() == Outcome.UNKNOWN) {
             assertThat(failed).isInstanceOf(UnknownOutcomeException.class);
+        } else if (code == FailureCode.PRECONDITION_FAILED) {
+            assertThat(failed).isInstanceOf(ConditionFailedException.class);
         } else if (code.status() == 409) {
             assertThat(failed).isInstanceOf(ConflictException.class);
         } else {

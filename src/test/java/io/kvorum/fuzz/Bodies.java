@@ -6,6 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.request.ETags;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
@@ -80,5 +84,15 @@ final class Bodies {
     static boolean isType(String text) {
         String token = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
         return text.length() <= 255 && text.matches("(?s)" + token + "/" + token + " *(;[ -~]*)?");
+    }
+
+    /** The options with these conditions, each of which may be null; null when one must be refused. */
+    static RequestOptions withConditions(RequestOptions options, String ifMatch, String ifNoneMatch) {
+        try {
+            return options.with(RequestFields.IF_MATCH, ifMatch == null ? null : ETags.ofIfMatch(ifMatch))
+                    .with(RequestFields.IF_NONE_MATCH, ifNoneMatch == null ? null : ETags.ofIfNoneMatch(ifNoneMatch));
+        } catch (KvorumException malformed) {
+            return null;
+        }
     }
 }

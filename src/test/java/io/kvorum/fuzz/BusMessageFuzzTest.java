@@ -161,6 +161,9 @@ class BusMessageFuzzTest {
                     "one",
                     "quorum",
                     "all",
+                    "linearizable",
+                    "*",
+                    "W/\"n@0:1\", n@0:2",
                     "",
                     "a/b",
                     CONTEXT,
@@ -210,9 +213,9 @@ class BusMessageFuzzTest {
         private static Set<String> accepted(String operation) {
             return switch (operation) {
                 case "get" -> Set.of("key", "r", "timeoutMs");
-                case "delete" -> Set.of("key", "context", "w", "timeoutMs");
+                case "delete" -> Set.of("key", "context", "ifMatch", "ifNoneMatch", "w", "timeoutMs");
                 default ->
-                    Set.of("key", "value", "valueBase64", "contentType", "context", "w", "timeoutMs", "returnBody");
+                    Set.of("key", "value", "valueBase64", "contentType", "context", "ifMatch", "ifNoneMatch", "w", "timeoutMs", "returnBody");
             };
         }
 
@@ -246,13 +249,18 @@ class BusMessageFuzzTest {
                     .with(RequestFields.TIMEOUT, body.containsKey("timeoutMs") ? timeout : null)
                     .with(RequestFields.RETURN_BODY, (Boolean) body.get("returnBody"));
             if (sent.operation().equals("get")) {
+                if ("linearizable".equals(body.get("r"))) {
+                    return new ReadRequest(key, options.with(RequestFields.R, QuorumLevel.LINEARIZABLE), deadline);
+                }
                 return isLevel(body.get("r"))
                         ? new ReadRequest(key, options.with(RequestFields.R, level(body.get("r"))), deadline)
                         : null;
             }
+            options = Bodies.withConditions(options, (String) body.get("ifMatch"), (String) body.get("ifNoneMatch"));
             String token = (String) body.get("context");
             Value value = sent.operation().equals("put") ? value(body) : null;
-            boolean good = isLevel(body.get("w"))
+            boolean good = options != null
+                    && isLevel(body.get("w"))
                     && (token == null || (token.equals(CONTEXT) && key.equals(CONTEXT_KEY)))
                     && (value != null || sent.operation().equals("delete"));
             ContextToken context = token == null ? null : ContextToken.of(Versioned.empty());

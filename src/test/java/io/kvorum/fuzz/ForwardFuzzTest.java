@@ -8,9 +8,10 @@ import io.kvorum.fuzz.Input.Origin;
 import io.kvorum.protocol.ForwardCodec;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.Evidence;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.testing.Requests;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -43,7 +44,7 @@ class ForwardFuzzTest {
 
     private static final class Request implements Target<Input, WriteRequest> {
         private static final Set<String> NAMES =
-                Set.of("key", "value", "valueBase64", "contentType", "context", "w", "delete");
+                Set.of("key", "value", "valueBase64", "contentType", "context", "w", "delete", "ifMatch", "ifNoneMatch");
         private static final long DEADLINE = 77;
 
         private final Changes changes;
@@ -65,6 +66,9 @@ class ForwardFuzzTest {
                     body.put(
                             "context",
                             ContextToken.of(RandomRecords.versioned(random)).encode(body.getString("key")));
+                }
+                if (random.nextInt(4) == 0) {
+                    body.put(random.nextBoolean() ? "ifMatch" : "ifNoneMatch", random.nextBoolean() ? "*" : "\"n@0:1\"");
                 }
                 corpus.add(body.encode().getBytes(UTF_8));
             }
@@ -102,7 +106,7 @@ class ForwardFuzzTest {
         /** What a plain reading of the body asks for, null when it must be refused. */
         private static WriteRequest expected(byte[] body) {
             JsonNode object = JsonOracle.objectWithDocument(body, NAMES);
-            if (object == null || !JsonOracle.areTexts(object, "key", "context")) {
+            if (object == null || !JsonOracle.areTexts(object, "key", "context", "ifMatch", "ifNoneMatch")) {
                 return null;
             }
             String key = JsonOracle.text(object, "key");
@@ -121,7 +125,11 @@ class ForwardFuzzTest {
             try {
                 String token = JsonOracle.text(object, "context");
                 ContextToken context = token == null ? null : ContextToken.decode(key, token);
-                return Requests.write(key, value, context, level(object, body), DEADLINE, true);
+                RequestOptions options = Bodies.withConditions(
+                        RequestOptions.NONE.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(object, body)),
+                        JsonOracle.text(object, "ifMatch"),
+                        JsonOracle.text(object, "ifNoneMatch"));
+                return options == null ? null : new WriteRequest(key, value, options, DEADLINE, true);
             } catch (MalformedRecordException | IllegalArgumentException e) {
                 return null;
             }

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.cli.CliParsers;
 import io.kvorum.client.ClientParsers;
+import io.kvorum.client.PutOptions;
 import io.kvorum.cluster.Member;
 import io.kvorum.config.Address;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.ETags;
 import io.kvorum.version.HybridTimestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,21 @@ class TextFuzzTest {
     @Test
     void a_quorum_has_one_spelling() throws InterruptedException {
         run(text -> QuorumLevel.parse(text).toString(), "one", "quorum", "all", "0", "3", "999999999");
+    }
+
+    @Test
+    void a_condition_means_the_same_at_the_next_node_and_names_any_value_only_by_a_star() throws InterruptedException {
+        run(
+                text -> {
+                    String header = PutOptions.DEFAULT.ifMatch(text).ifMatch();
+                    Verify.that(header.matches("[ -~]+"), "no header can hold it");
+                    Verify.that(!header.equals("*") || text.contains("*"), "it names any value");
+                    Verify.equal(ETags.ofIfNoneMatch(header), ETags.ofIfMatch(text));
+                    return text;
+                },
+                "*",
+                "node1@0f:7",
+                "W/\"node1@0f:7-gzip\", \"a,b\"");
     }
 
     @Test
