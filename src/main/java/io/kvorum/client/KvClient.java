@@ -23,6 +23,11 @@ public interface KvClient {
         return new HttpKvClient(new HttpTransport(vertx, options));
     }
 
+    /** Speaks HTTP for a program that has no Vert.x. No node is asked before the first request. Close it to end its threads. */
+    static KvConnection connect(KvClientOptions options) {
+        return new KvConnection(options);
+    }
+
     /** Speaks over the event bus to the node of this id inside the same Vert.x, 5 s timeout. */
     static KvClient eventBus(Vertx vertx, String nodeId) {
         return eventBus(vertx, nodeId, KvClientOptions.DEFAULT_TIMEOUT);

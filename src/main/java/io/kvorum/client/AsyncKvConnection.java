@@ -1,0 +1,117 @@
+package io.kvorum.client;
+
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * The requests of a {@link KvConnection}, each with a {@link CompletionStage} that fails with what the blocking form throws. Stages
+ * complete outside the event loops, so what is attached to them may block. Thread-safe.
+ */
+public final class AsyncKvConnection {
+    private final OwnVertx own;
+    private final KvClient client;
+
+    AsyncKvConnection(OwnVertx own, KvClient client) {
+        this.own = own;
+        this.client = client;
+    }
+
+    /** See {@link KvClient#get(String)}. */
+    public CompletionStage<GetResult> get(String key) {
+        return own.stage(() -> client.get(key));
+    }
+
+    /** See {@link KvClient#get(String, GetOptions)}. */
+    public CompletionStage<GetResult> get(String key, GetOptions options) {
+        return own.stage(() -> client.get(key, options));
+    }
+
+    /** See {@link KvClient#put(String, String)}. */
+    public CompletionStage<PutResult> put(String key, String text) {
+        return own.stage(() -> client.put(key, text));
+    }
+
+    /** See {@link KvClient#put(String, Value, PutOptions)}. */
+    public CompletionStage<PutResult> put(String key, Value value, PutOptions options) {
+        return own.stage(() -> client.put(key, value, options));
+    }
+
+    /** See {@link KvClient#putIfAbsent(String, String)}. */
+    public CompletionStage<PutResult> putIfAbsent(String key, String text) {
+        return own.stage(() -> client.putIfAbsent(key, text));
+    }
+
+    /** See {@link KvClient#putIfAbsent(String, Value)}. */
+    public CompletionStage<PutResult> putIfAbsent(String key, Value value) {
+        return own.stage(() -> client.putIfAbsent(key, value));
+    }
+
+    /** See {@link KvClient#replace(String, String, String)}. */
+    public CompletionStage<PutResult> replace(String key, String etag, String text) {
+        return own.stage(() -> client.replace(key, etag, text));
+    }
+
+    /** See {@link KvClient#replace(String, String, Value)}. */
+    public CompletionStage<PutResult> replace(String key, String etag, Value value) {
+        return own.stage(() -> client.replace(key, etag, value));
+    }
+
+    /** See {@link KvClient#remove(String, String)}. */
+    public CompletionStage<DeleteResult> remove(String key, String etag) {
+        return own.stage(() -> client.remove(key, etag));
+    }
+
+    /** See {@link KvClient#update(String, UnaryOperator)}. */
+    public CompletionStage<Value> update(String key, UnaryOperator<Value> change) {
+        return own.stage(() -> client.update(key, change));
+    }
+
+    /** See {@link KvClient#update(String, UnaryOperator, PutOptions)}. */
+    public CompletionStage<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return own.stage(() -> client.update(key, change, options));
+    }
+
+    /** See {@link KvClient#expire(String, Duration)}. */
+    public CompletionStage<PutResult> expire(String key, Duration ttl) {
+        return own.stage(() -> client.expire(key, ttl));
+    }
+
+    /** See {@link KvClient#expire(String, PutOptions)}. */
+    public CompletionStage<PutResult> expire(String key, PutOptions options) {
+        return own.stage(() -> client.expire(key, options));
+    }
+
+    /** See {@link KvClient#delete(String)}. */
+    public CompletionStage<DeleteResult> delete(String key) {
+        return own.stage(() -> client.delete(key));
+    }
+
+    /** See {@link KvClient#delete(String, DeleteOptions)}. */
+    public CompletionStage<DeleteResult> delete(String key, DeleteOptions options) {
+        return own.stage(() -> client.delete(key, options));
+    }
+
+    /** See {@link KvClient#batch(List)}. */
+    public CompletionStage<List<BatchOutcome>> batch(List<BatchRequest> requests) {
+        return own.stage(() -> client.batch(requests));
+    }
+
+    /** See {@link KvClient#list(ListOptions)}. */
+    public CompletionStage<KeyPage> list(ListOptions options) {
+        return own.stage(() -> client.list(options));
+    }
+
+    /** See {@link KvClient#count(String)}. */
+    public CompletionStage<Long> count(String prefix) {
+        return own.stage(() -> client.count(prefix));
+    }
+
+    /** A future of {@link KvConnection#client()}, or of what is built on it, as a stage like the others. */
+    public <T> CompletionStage<T> stage(Future<T> future) {
+        return own.stage(() -> future);
+    }
+}

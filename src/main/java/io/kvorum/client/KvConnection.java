@@ -1,0 +1,147 @@
+package io.kvorum.client;
+
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * A client for programs that have no Vert.x, made by {@link KvClient#connect}. Its methods block, and {@link #async()} has the same ones
+ * with a {@code CompletionStage}. Thread-safe: a program needs only one.
+ *
+ * <p>A method throws the {@link KvClientException} with which the future of {@link KvClient} fails. A thread that is interrupted gets an
+ * {@link UnknownOutcomeException}, and stays interrupted. A call after {@link #close()}, or on an event loop, throws {@link
+ * IllegalStateException}.
+ */
+public final class KvConnection implements AutoCloseable {
+    private final Duration timeout;
+    private final OwnVertx own;
+    private final KvClient client;
+
+    KvConnection(KvClientOptions options) {
+        this.timeout = options.timeout();
+        this.own = new OwnVertx();
+        this.client = KvClient.http(own.vertx(), options);
+    }
+
+    /** See {@link KvClient#get(String)}. */
+    public GetResult get(String key) {
+        return own.await(() -> client.get(key));
+    }
+
+    /** See {@link KvClient#get(String, GetOptions)}. */
+    public GetResult get(String key, GetOptions options) {
+        return own.await(() -> client.get(key, options));
+    }
+
+    /** See {@link KvClient#put(String, String)}. */
+    public PutResult put(String key, String text) {
+        return own.await(() -> client.put(key, text));
+    }
+
+    /** See {@link KvClient#put(String, Value, PutOptions)}. */
+    public PutResult put(String key, Value value, PutOptions options) {
+        return own.await(() -> client.put(key, value, options));
+    }
+
+    /** See {@link KvClient#putIfAbsent(String, String)}. */
+    public PutResult putIfAbsent(String key, String text) {
+        return own.await(() -> client.putIfAbsent(key, text));
+    }
+
+    /** See {@link KvClient#putIfAbsent(String, Value)}. */
+    public PutResult putIfAbsent(String key, Value value) {
+        return own.await(() -> client.putIfAbsent(key, value));
+    }
+
+    /** See {@link KvClient#replace(String, String, String)}. */
+    public PutResult replace(String key, String etag, String text) {
+        return own.await(() -> client.replace(key, etag, text));
+    }
+
+    /** See {@link KvClient#replace(String, String, Value)}. */
+    public PutResult replace(String key, String etag, Value value) {
+        return own.await(() -> client.replace(key, etag, value));
+    }
+
+    /** See {@link KvClient#remove(String, String)}. */
+    public DeleteResult remove(String key, String etag) {
+        return own.await(() -> client.remove(key, etag));
+    }
+
+    /** See {@link KvClient#update(String, UnaryOperator)}. */
+    public Value update(String key, UnaryOperator<Value> change) {
+        return own.await(() -> client.update(key, change));
+    }
+
+    /** See {@link KvClient#update(String, UnaryOperator, PutOptions)}. */
+    public Value update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return own.await(() -> client.update(key, change, options));
+    }
+
+    /** See {@link KvClient#expire(String, Duration)}. */
+    public PutResult expire(String key, Duration ttl) {
+        return own.await(() -> client.expire(key, ttl));
+    }
+
+    /** See {@link KvClient#expire(String, PutOptions)}. */
+    public PutResult expire(String key, PutOptions options) {
+        return own.await(() -> client.expire(key, options));
+    }
+
+    /** See {@link KvClient#delete(String)}. */
+    public DeleteResult delete(String key) {
+        return own.await(() -> client.delete(key));
+    }
+
+    /** See {@link KvClient#delete(String, DeleteOptions)}. */
+    public DeleteResult delete(String key, DeleteOptions options) {
+        return own.await(() -> client.delete(key, options));
+    }
+
+    /** See {@link KvClient#batch(List)}. */
+    public List<BatchOutcome> batch(List<BatchRequest> requests) {
+        return own.await(() -> client.batch(requests));
+    }
+
+    /** See {@link KvClient#list(ListOptions)}. */
+    public KeyPage list(ListOptions options) {
+        return own.await(() -> client.list(options));
+    }
+
+    /** See {@link KvClient#count(String)}. */
+    public long count(String prefix) {
+        return own.await(() -> client.count(prefix));
+    }
+
+    /** The same requests without blocking. */
+    public AsyncKvConnection async() {
+        return new AsyncKvConnection(own, client);
+    }
+
+    /** The client underneath, for what is built on one. It is closed with this connection. */
+    public KvClient client() {
+        return client;
+    }
+
+    /** The Vert.x of {@link #client()}. It is closed with this connection. */
+    public Vertx vertx() {
+        return own.vertx();
+    }
+
+    /** Waits for a future of {@link #client()}, or of what is built on it, as the other methods wait for theirs. */
+    public <T> T await(Future<T> future) {
+        return own.await(() -> future);
+    }
+
+    /**
+     * Ends all connections and threads. Requests in flight get the client's timeout to finish, and then fail with {@link
+     * UnknownOutcomeException}. Closing twice is harmless.
+     */
+    @Override
+    public void close() {
+        own.close(timeout);
+    }
+}

@@ -1,0 +1,115 @@
+package io.kvorum.client;
+
+import io.kvorum.client.KvConnection;
+import io.kvorum.failure.FailureCode;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** The Vert.x of a {@link KvConnection}, and the bridge from its futures to the threads of a program. Thread-safe. */
+final class OwnVertx {
+    private static final int MOST_EVENT_LOOPS = 4;
+
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setEventLoopPoolSize(Math.min(MOST_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()))
+            .setUseDaemonThread(true)
+            .setFileSystemOptions(new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+
+    private final ExecutorService callbacks = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "kvorum-client-callback");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** A closed Vert.x fires no timeouts, so {@link #close} has to end these. */
+    private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    Vertx vertx() {
+        return vertx;
+    }
+
+    <T> T await(Supplier<Future<T>> request) {
+        refuseEventLoop();
+        try {
+            return begin(request).get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw abandoned("The thread was interrupted");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new CompletionException(e.getCause());
+        }
+    }
+
+    /** The stage completes outside the event loops, so that a program may block in what it attaches. */
+    <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
+        CompletableFuture<T> stage = new CompletableFuture<>();
+        CompletableFuture<?> unused = begin(request)
+                .handleAsync((result, failure) -> failure == null ? stage.complete(result) : stage.completeExceptionally(failure), this::callBack);
+        return stage;
+    }
+
+    private void callBack(Runnable callback) {
+        try {
+            callbacks.execute(callback);
+        } catch (RejectedExecutionException afterClose) {
+            callback.run();
+        }
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are told apart by identity
+    private <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        // In this order, either close() sees the request or the request sees that it is too late.
+        inFlight.add(answer);
+        Future.succeededFuture()
+                .compose(now -> closed.get()
+                        ? Future.<T>failedFuture(new IllegalStateException("The connection is closed; KvClient.connect makes a new one"))
+                        : request.get())
+                .onComplete(answer::complete, answer::completeExceptionally)
+                .onComplete(any -> inFlight.remove(answer));
+        return answer;
+    }
+
+    /** Lets the requests in flight finish, at most for so long. */
+    void close(Duration patience) {
+        refuseEventLoop();
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        CompletableFuture.allOf(inFlight.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(toldToItsCaller -> null)
+                .completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        inFlight.forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+        callbacks.shutdown();
+    }
+
+    private static void refuseEventLoop() {
+        if (Context.isOnEventLoopThread()) {
+            throw new IllegalStateException("An event loop must not wait; use async(), or call from another thread");
+        }
+    }
+
+    private static UnknownOutcomeException abandoned(String why) {
+        return new UnknownOutcomeException(Failure.of(
+                FailureCode.OUTCOME_UNKNOWN, why + " before the answer came; a write may or may not have been applied"));
+    }
+}
