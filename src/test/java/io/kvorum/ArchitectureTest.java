@@ -55,6 +55,7 @@ class ArchitectureTest {
             "http",
             "node",
             "client",
+            "recipe",
             "embed",
             "cli");
 

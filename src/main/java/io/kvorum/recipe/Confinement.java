@@ -1,0 +1,38 @@
+package io.kvorum.recipe;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Runs work on an event loop context of its own, and answers on the context of the caller. A worker verticle that blocks while it holds a
+ * lock would hold up the renewals if they ran on its context.
+ */
+final class Confinement {
+    private final VertxInternal vertx;
+    private final Context context;
+
+    Confinement(Vertx vertx) {
+        this.vertx = (VertxInternal) vertx;
+        this.context = this.vertx.createEventLoopContext();
+    }
+
+    Context context() {
+        return context;
+    }
+
+    /** What the work throws becomes the failure of the future. */
+    <T> Future<T> run(Supplier<Future<T>> work) {
+        Promise<T> result = vertx.getOrCreateContext().promise();
+        try {
+            context.runOnContext(now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));
+        } catch (RejectedExecutionException e) {
+            return Future.failedFuture(new IllegalStateException("The Vert.x of this client is closed", e));
+        }
+        return result.future();
+    }
+}

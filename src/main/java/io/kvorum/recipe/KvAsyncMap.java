@@ -1,0 +1,173 @@
+package io.kvorum.recipe;
+
+import io.kvorum.client.ConditionFailedException;
+import io.kvorum.client.GetOptions;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.PutOptions;
+import io.kvorum.cluster.Backoff;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * An {@link AsyncMap} with a key for each entry. {@code get} and {@code put} are plain requests. Whatever depends on the value before is
+ * a conditional write. As in Vert.x, an argument that cannot be stored is refused at once, by an exception.
+ */
+final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
+    private static final Backoff BACKOFF = new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
+    private static final int MOST_ATTEMPTS = 50;
+
+    private final Vertx vertx;
+    private final KvClient client;
+    private final Namespace namespace;
+
+    KvAsyncMap(Vertx vertx, KvClient client, String name) {
+        this.vertx = vertx;
+        this.client = client;
+        this.namespace = new Namespace(client, "map", name);
+    }
+
+    @Override
+    public Future<V> get(K key) {
+        return client.get(stored(key)).map(read -> read.found() ? decode(read.value()) : null);
+    }
+
+    @Override
+    public Future<Void> put(K key, V value) {
+        return client.put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> put(K key, V value, long ttl) {
+        return client.put(stored(key), MapCodec.encode(value), ending(ttl)).mapEmpty();
+    }
+
+    @Override
+    public Future<V> putIfAbsent(K key, V value) {
+        return swap(key, Objects::isNull, MapCodec.encode(value), PutOptions.DEFAULT).map(this::decode);
+    }
+
+    @Override
+    public Future<V> putIfAbsent(K key, V value, long ttl) {
+        return swap(key, Objects::isNull, MapCodec.encode(value), ending(ttl)).map(this::decode);
+    }
+
+    @Override
+    public Future<V> remove(K key) {
+        return swap(key, Objects::nonNull, null, PutOptions.DEFAULT).map(this::decode);
+    }
+
+    @Override
+    public Future<Boolean> removeIfPresent(K key, V value) {
+        return swapIfEqual(key, value, null, PutOptions.DEFAULT);
+    }
+
+    @Override
+    public Future<V> replace(K key, V value) {
+        return swap(key, Objects::nonNull, MapCodec.encode(value), PutOptions.DEFAULT).map(this::decode);
+    }
+
+    @Override
+    public Future<V> replace(K key, V value, long ttl) {
+        return swap(key, Objects::nonNull, MapCodec.encode(value), ending(ttl)).map(this::decode);
+    }
+
+    @Override
+    public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
+        return swapIfEqual(key, oldValue, MapCodec.encode(newValue), PutOptions.DEFAULT);
+    }
+
+    @Override
+    public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
+        return swapIfEqual(key, oldValue, MapCodec.encode(newValue), ending(ttl));
+    }
+
+    @Override
+    public Future<Void> clear() {
+        return namespace.clear();
+    }
+
+    @Override
+    public Future<Integer> size() {
+        return namespace.size();
+    }
+
+    @Override
+    public Future<Set<K>> keys() {
+        return namespace.entries(false).map(all -> all.stream().map(this::keyOf).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Future<List<V>> values() {
+        return entries().map(all -> new ArrayList<>(all.values()));
+    }
+
+    @Override
+    public Future<Map<K, V>> entries() {
+        return namespace.entries(true).map(all -> {
+            Map<K, V> entries = new LinkedHashMap<>();
+            all.forEach(entry -> entries.put(keyOf(entry), decode(entry.value())));
+            return entries;
+        });
+    }
+
+    private Future<Boolean> swapIfEqual(K key, V expected, Value next, PutOptions options) {
+        Value encoded = MapCodec.encode(expected);
+        Predicate<Value> isEqual = found -> found != null && MapCodec.same(found, encoded);
+        return swap(key, isEqual, next, options).map(isEqual::test);
+    }
+
+    /**
+     * Writes {@code next} if the condition holds, and yields what was there. Null stands for no value. {@link KvClient#update} would keep
+     * the end of the old value, whereas in Vert.x a value without a ttl lasts.
+     */
+    private Future<Value> swap(K key, Predicate<Value> condition, Value next, PutOptions options) {
+        String stored = stored(key);
+        return whileOvertaken(1, () -> client.get(stored, GetOptions.DEFAULT.linearizable()).compose(read -> {
+            Value found = read.found() ? read.value() : null;
+            if (!condition.test(found)) {
+                return Future.succeededFuture(found);
+            }
+            return next == null
+                    ? client.remove(stored, read.etag()).map(found)
+                    : client.put(stored, next, found == null ? options.ifAbsent() : options.ifMatch(read.etag())).map(found);
+        }));
+    }
+
+    private Future<Value> whileOvertaken(int number, Supplier<Future<Value>> attempt) {
+        return attempt.get().recover(failure -> failure instanceof ConditionFailedException && number < MOST_ATTEMPTS
+                ? vertx.timer(BACKOFF.delayMillis(number)).compose(rested -> whileOvertaken(number + 1, attempt))
+                : Future.failedFuture(failure));
+    }
+
+    private static PutOptions ending(long ttlMillis) {
+        return PutOptions.DEFAULT.ttl(Duration.ofMillis(ttlMillis));
+    }
+
+    private String stored(K key) {
+        return namespace.key(MapCodec.encodeKey(key));
+    }
+
+    @SuppressWarnings("unchecked") // the caller says what a map holds, as in Vert.x
+    private K keyOf(KeyEntry entry) {
+        return (K) MapCodec.decodeKey(namespace.member(entry));
+    }
+
+    @SuppressWarnings("unchecked") // the caller says what a map holds, as in Vert.x
+    private V decode(Value value) {
+        return value == null ? null : (V) MapCodec.decode(value);
+    }
+}

@@ -1,0 +1,219 @@
+package io.kvorum.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kvorum.client.GetResult;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.PutOptions;
+import io.kvorum.client.SiblingView;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.auth.prng.VertxContextPRNG;
+import io.vertx.ext.web.Session;
+import io.vertx.ext.web.sstore.SessionStore;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the sessions of Vert.x Web in Kvorum, each in a key that ends with the session's timeout. Callable from any thread.
+ *
+ * <p>All writes are plain ones, because nodes remember a key that had a conditional write for days after its end. So the check that no other
+ * request has changed or destroyed a session is not atomic with the write that follows it.
+ */
+public final class KvSessionStore implements SessionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(KvSessionStore.class);
+
+    private final KvClient client;
+    private final Namespace namespace;
+    private final VertxContextPRNG random;
+    private final Confinement confinement;
+
+    /**
+     * The last write of each key that has one under way; confined. Vert.x Web does not wait for the write before it answers, so the
+     * browser's next request may be faster.
+     */
+    private final Map<String, Future<Void>> writing = new HashMap<>();
+
+    private volatile long retryTimeout = 1000;
+
+    private KvSessionStore(Vertx vertx, KvClient client, String name) {
+        this.client = Objects.requireNonNull(client, "client");
+        this.namespace = new Namespace(client, "sessions", name);
+        this.random = VertxContextPRNG.current(vertx);
+        this.confinement = new Confinement(vertx);
+    }
+
+    /**
+     * A store that works through a client of this Vert.x. The caller closes the client.
+     *
+     * @param name of the application. Stores of the same name share their sessions, and so their logins
+     */
+    public static KvSessionStore create(Vertx vertx, KvClient client, String name) {
+        return new KvSessionStore(vertx, client, name);
+    }
+
+    /** Takes the option {@code retryTimeout}; see {@link #retryTimeout()}. */
+    @Override
+    public KvSessionStore init(Vertx vertx, JsonObject options) {
+        Long millis = options.getLong("retryTimeout");
+        if (millis != null) {
+            retryTimeout = millis;
+        }
+        return this;
+    }
+
+    /** For how many milliseconds Vert.x Web looks for an unknown session, which another server may still be writing; 1000 by default. */
+    @Override
+    public long retryTimeout() {
+        return retryTimeout;
+    }
+
+    @Override
+    public Session createSession(long timeout) {
+        return createSession(timeout, DEFAULT_SESSIONID_LENGTH);
+    }
+
+    @Override
+    public Session createSession(long timeout, int length) {
+        return new KvSession(random, timeout, length);
+    }
+
+    @Override
+    public Future<Session> get(String id) {
+        String key = key(id);
+        return confinement.run(() -> afterWrites(key, () -> client.get(key))).map(read -> session(id, read));
+    }
+
+    private Session session(String id, GetResult read) {
+        Value value = newest(read);
+        if (value == null) {
+            return null;
+        }
+        try {
+            KvSession session = new KvSession(random, new KvSession.State(id, value), read.expires());
+            if (read.conflicting()) {
+                session.markDirty();
+            }
+            return session;
+        } catch (RuntimeException e) {
+            // A failure would lock the browser out for as long as it has the cookie.
+            LOG.warn("The session in {} cannot be read and counts as ended: {}", read.key(), Json.encode(e.toString()));
+            return null;
+        }
+    }
+
+    /** Null when the session has ended. Among siblings a delete wins, because it is a logout. */
+    private static Value newest(GetResult read) {
+        return !read.found() || read.siblings().stream().anyMatch(SiblingView::tombstone)
+                ? null
+                : Collections.max(read.siblings(), Comparator.comparing(SiblingView::timestamp)).value();
+    }
+
+    /**
+     * Stores a session that has changed, and only prolongs one that has not.
+     *
+     * @return fails when this session has changed, and another request has changed or destroyed it since it was read
+     */
+    @Override
+    public Future<Void> put(Session session) {
+        return session instanceof KvSession ours
+                ? Future.succeededFuture(ours).compose(this::save)
+                : Future.failedFuture(new IllegalArgumentException("The session is from another store; use createSession of this one"));
+    }
+
+    private Future<Void> save(KvSession session) {
+        KvSession.State state = session.state();
+        String key = key(state.id());
+        if (!session.changeTo(state)) {
+            return confinement.run(() -> afterWrites(key, () -> prolong(key, session.ttl())));
+        }
+        return write(key, () -> store(key, session, state)).andThen(written -> {
+            if (written.failed()) {
+                session.markDirty();
+            }
+        });
+    }
+
+    /** Unlike a put, this undoes neither the change nor the logout of a request that ran at the same time. */
+    private Future<Void> prolong(String key, Duration ttl) {
+        return client.expire(key, ttl).<Void>mapEmpty().recover(failure ->
+                failure instanceof KvClientException refusal && refusal.code().equals(Optional.of(FailureCode.NOT_FOUND))
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(failure));
+    }
+
+    private Future<Void> store(String key, KvSession session, KvSession.State state) {
+        return client.get(key)
+                .compose(read -> {
+                    Value found = newest(read);
+                    // The new value is there already when an attempt of unknown outcome was applied.
+                    if (!Objects.equals(found, session.storedUnder(state.id())) && !state.value().equals(found)) {
+                        throw new IllegalStateException("The session is not stored, because "
+                                + (found == null ? "it has ended" : "another request has changed it") + " meanwhile");
+                    }
+                    return client.put(key, state.value(), PutOptions.DEFAULT.ttl(session.ttl()).context(read.context()));
+                })
+                .map(written -> {
+                    session.markStored(state);
+                    return null;
+                });
+    }
+
+    @Override
+    public Future<Void> delete(String id) {
+        String key = key(id);
+        return write(key, () -> client.delete(key).mapEmpty());
+    }
+
+    @Override
+    public Future<Void> clear() {
+        return namespace.clear();
+    }
+
+    @Override
+    public Future<Integer> size() {
+        return namespace.size();
+    }
+
+    @Override
+    public void close() {
+        // The client belongs to the caller, and the store holds nothing else.
+    }
+
+    private Future<Void> write(String key, Supplier<Future<Void>> request) {
+        return confinement.run(() -> {
+            Future<Void> written = afterWrites(key, request);
+            writing.put(key, written);
+            return written.onComplete(any -> writing.remove(key, written));
+        });
+    }
+
+    private <T> Future<T> afterWrites(String key, Supplier<Future<T>> request) {
+        return writing.getOrDefault(key, Future.succeededFuture()).transform(any -> Retries.of(request));
+    }
+
+    /** An id is as good as a password, and keys show in lists, logs and backups. The hash also makes a valid key of any cookie. */
+    private String key(String id) {
+        try {
+            return namespace.key(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(id.getBytes(UTF_8))));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.kvorum.recipe;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.client.BatchRequest;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.PutOptions;
+import io.kvorum.testing.Futures;
+import io.kvorum.testing.OneNode;
+import io.kvorum.testing.Seeds;
+import io.kvorum.version.Value;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.ClusterSerializable;
+import io.vertx.core.shareddata.Counter;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Public for the class that a map has to construct. */
+public class KvSharedDataTest {
+    @TempDir
+    private static Path directory;
+
+    @RegisterExtension
+    static final OneNode NODE = new OneNode(() -> directory);
+
+    private final KvSharedData shared = KvSharedData.create(NODE.vertx(), NODE.client());
+
+    /** A class of an application. */
+    public static final class Point implements ClusterSerializable {
+        private int x;
+
+        @Override
+        public void writeToBuffer(Buffer buffer) {
+            buffer.appendInt(x);
+        }
+
+        @Override
+        public int readFromBuffer(int position, Buffer buffer) {
+            x = buffer.getInt(position);
+            return position + Integer.BYTES;
+        }
+    }
+
+    private AsyncMap<Object, Object> map(String name) {
+        return await(shared.getAsyncMap(name));
+    }
+
+    @Test
+    void a_map_answers_as_that_of_vertx_does() {
+        AsyncMap<Object, Object> ours = map("same");
+        AsyncMap<Object, Object> theirs = await(shared.getLocalAsyncMap("same"));
+        List<Object> keys = List.of(7, "7", "~int:7");
+        List<Object> values = List.of(1L, JsonObject.of("a", 1, "b", 2), JsonObject.of("b", 2, "a", 1));
+        Seeds.forEach(120, (random, number) -> {
+            Object key = keys.get(random.nextInt(3));
+            Object value = values.get(random.nextInt(3));
+            Object other = values.get(random.nextInt(3));
+            List<Function<AsyncMap<Object, Object>, Future<?>>> calls = List.of(
+                    map -> map.get(key),
+                    map -> map.put(key, value),
+                    map -> map.putIfAbsent(key, value),
+                    map -> map.replace(key, value),
+                    map -> map.replaceIfPresent(key, value, other),
+                    map -> map.remove(key),
+                    map -> map.removeIfPresent(key, value),
+                    AsyncMap::size,
+                    AsyncMap::keys,
+                    AsyncMap::entries);
+            Function<AsyncMap<Object, Object>, Future<?>> call = calls.get(random.nextInt(calls.size()));
+            assertThat((Object) await(call.apply(ours))).isEqualTo(await(call.apply(theirs)));
+        });
+    }
+
+    @Test
+    void every_type_comes_back_as_it_was() {
+        AsyncMap<Object, Object> map = map("types");
+        List<Object> scalars = List.of("", "wörld/🙂", true, 'ü', (byte) 1, (short) 1, 1, 1L, 1.5f, Double.NaN,
+                BigInteger.TEN, new BigDecimal("1.50"), new UUID(1, 2), Instant.EPOCH);
+        scalars.forEach(scalar -> await(map.put(scalar, scalar)));
+        assertThat(await(map.keys())).containsExactlyInAnyOrderElementsOf(scalars);
+        assertThat(await(map.values())).containsExactlyInAnyOrderElementsOf(scalars);
+        for (Object value : List.of(JsonArray.of(1, "a"), Buffer.buffer("a"), Buffer.buffer(), new byte[] {-1})) {
+            await(map.put("k", value));
+            assertThat(await(map.get("k"))).isEqualTo(value);
+        }
+        Point point = new Point();
+        point.x = 7;
+        await(map.put("k", point));
+        assertThat(((Point) await(map.get("k"))).x).isEqualTo(7);
+        assertThat(await(map.removeIfPresent("k", point))).isTrue();
+    }
+
+    @Test
+    void other_classes_are_neither_stored_nor_constructed() {
+        AsyncMap<Object, Object> map = map("unsafe");
+        assertThatThrownBy(() -> map.put("k", new ArrayList<>())).hasMessageEndingWith("found java.util.ArrayList");
+        assertThatThrownBy(() -> map.get(null)).hasMessageEndingWith("found null");
+        byte[] named = Buffer.buffer().appendUnsignedShort(19).appendString("java.util.ArrayList").getBytes();
+        await(NODE.client().put("map:unsafe:k", new Value(named, "application/vnd.kvorum.cluster-serializable"), PutOptions.DEFAULT));
+        assertThat(failure(map.get("k"), IllegalArgumentException.class)).hasCauseInstanceOf(ClassCastException.class);
+    }
+
+    @Test
+    void an_entry_ends_only_if_its_last_write_had_a_ttl() {
+        AsyncMap<Object, Object> map = map("ttl");
+        List<Supplier<Future<?>>> writes = List.of(
+                () -> map.putIfAbsent("k", 1, 600_000),
+                () -> map.put("k", 1, 600_000),
+                () -> map.replace("k", 1, 600_000),
+                () -> map.replaceIfPresent("k", 1, 1, 600_000));
+        for (Supplier<Future<?>> write : writes) {
+            await(write.get());
+            assertThat(await(NODE.client().get("map:ttl:k")).expires()).isNotNull();
+            await(map.replace("k", 1));
+            assertThat(await(NODE.client().get("map:ttl:k")).expires()).isNull();
+        }
+    }
+
+    @Test
+    void clear_takes_all_pages_of_a_map_and_nothing_of_another() {
+        await(NODE.client().batch(IntStream.range(0, 1001).mapToObj(i -> BatchRequest.put("map:a:" + i, "v")).toList()));
+        await(map("a:b").put("k", "stays"));
+        await(map("a").clear());
+        assertThat(await(map("a").size())).isZero();
+        assertThat(await(map("a:b").get("k"))).isEqualTo("stays");
+    }
+
+    @Test
+    void of_all_who_remove_an_entry_at_once_one_gets_it() {
+        AsyncMap<Object, Object> map = map("race");
+        await(map.put("k", "prize"));
+        assertThat(await(Future.all(Stream.generate(() -> map.remove("k")).limit(8).toList())).list()).containsOnlyOnce("prize");
+    }
+
+    @Test
+    void two_applications_draw_every_number_once() {
+        KvSharedData other = KvSharedData.create(NODE.vertx(), KvClient.eventBus(NODE.vertx(), "node1"));
+        List<Future<Long>> drawn = IntStream.range(0, 1000)
+                .mapToObj(i -> (i % 2 == 0 ? shared : other).getCounter("n").compose(Counter::getAndIncrement))
+                .toList();
+        assertThat(drawn.stream().map(Futures::await).sorted().toList()).isEqualTo(LongStream.range(0, 1000).boxed().toList());
+    }
+
+    @Test
+    void the_locks_of_vertx_keep_each_other_out() {
+        failure(shared.withLock("l", () -> shared.getLockWithTimeout("l", 0)), LockHeldException.class);
+        assertThat(await(shared.lock("l").compose(lock -> lock.unlock().map(lock))).isHeld()).isFalse();
+    }
+
+    @Test
+    void a_lock_is_renewed_while_its_worker_blocks() {
+        Promise<Boolean> onWorker = Promise.promise();
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        Future<String> deployed = NODE.vertx().deployVerticle(
+                context -> shared.lock("w", LockOptions.DEFAULT.lease(Duration.ofSeconds(3))).compose(lock -> {
+                    onWorker.complete(Context.isOnWorkerThread());
+                    work.join();
+                    return lock.unlock();
+                }),
+                new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER));
+        try {
+            assertThat(await(onWorker.future())).isTrue();
+            Awaitility.await().until(() -> await(NODE.client().get("lock:w")).json().getBoolean("renewed"));
+        } finally {
+            work.complete(null);
+        }
+        await(deployed);
+    }
+}

@@ -1,0 +1,174 @@
+package io.kvorum.recipe;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.client.MemoryKvClient;
+import io.kvorum.client.MemoryKvClient.Fault;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.testing.Seeds;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Locks in virtual time, while requests and answers get lost. */
+class LeaseTest {
+    private static final long LEASE = 3000;
+    private static final long MARGIN = 1000;
+    private static final LockOptions ONCE = LockOptions.DEFAULT
+            .lease(Duration.ofMillis(LEASE)).margin(Duration.ofMillis(MARGIN)).maxWait(Duration.ZERO).holder("Ada");
+
+    private long skew;
+    private final VirtualTime time = new VirtualTime();
+    private final MemoryKvClient cluster = new MemoryKvClient(() -> time.clock().wallMillis() + skew);
+    private final Loop loop = new Loop(cluster, time.clock(), time.scheduler(), new Random(1)::nextLong);
+
+    private Future<Lease> take(long waitMillis) {
+        return new Acquisition(loop, "job", ONCE.maxWait(Duration.ofMillis(waitMillis))).run();
+    }
+
+    private Lease taken() {
+        return await(take(0));
+    }
+
+    @Test
+    void a_lock_is_renewed_until_it_is_released_and_then_goes_to_one_who_waits() {
+        Lease first = taken();
+        Future<Lease> impatient = take(LEASE);
+        Future<Lease> patient = take(Long.MAX_VALUE);
+        time.advance(10 * LEASE);
+        assertThat(first.isHeld()).isTrue();
+        assertThat(impatient.cause()).hasMessage("The lock \"job\" is held by Ada");
+        assertThat(patient.isComplete()).isFalse();
+
+        await(first.release());
+        time.advance(500);
+        assertThat(patient.result().token()).isGreaterThan(first.token());
+        await(patient.result().release());
+        assertThat(first.lost().isComplete()).isFalse();
+        assertThat(time.timers()).isZero();
+    }
+
+    @Test
+    void a_lock_that_was_taken_without_an_answer_is_recognised() {
+        cluster.plan(Fault.ANSWER_LOST);
+        assertThat(taken().isHeld()).isTrue();
+    }
+
+    @Test
+    void one_who_gives_up_in_doubt_leaves_the_lock_free() {
+        cluster.plan(Fault.ANSWER_LOST, Fault.ANSWER_LOST, Fault.ANSWER_LOST);
+        failure(take(0), UnknownOutcomeException.class);
+        assertThat(cluster.value()).isNull();
+    }
+
+    @Test
+    void an_answer_after_the_end_of_the_lease_gives_no_lock() {
+        cluster.plan(Fault.ANSWER_LATE);
+        Future<Lease> slow = take(0);
+        time.advance(LEASE + MARGIN);
+        taken();
+        cluster.deliver();
+        failure(slow, LockHeldException.class);
+    }
+
+    @Test
+    void renewals_that_go_wrong_do_not_lose_the_lock() {
+        Lease lease = taken();
+        cluster.plan(Fault.REFUSED, Fault.REQUEST_LATE, Fault.ANSWER_LOST);
+        time.advance(2 * LEASE);
+        assertThat(lease.isHeld()).isTrue();
+    }
+
+    @Test
+    void a_lease_counts_from_when_its_renewal_was_sent() {
+        Lease lease = taken();
+        cluster.plan(Fault.ANSWER_LATE);
+        cluster.otherwise(() -> Fault.REFUSED);
+        time.advance(LEASE - 1);
+        cluster.deliver();
+        time.advance(LEASE / 3);
+        assertThat(lease.isHeld()).isTrue();
+        time.advance(1);
+        assertThat(lease.lost().result()).isEqualTo("The lease was not renewed in time. The test wants it so");
+    }
+
+    @Test
+    void a_paused_holder_knows_of_its_loss_before_the_fastest_clock_lets_another_in() {
+        Lease paused = taken();
+        skew = MARGIN;
+        time.clock().advanceMillis(LEASE - 1);
+        failure(take(0), LockHeldException.class);
+        time.clock().advanceMillis(1);
+        assertThat(paused.isHeld()).isFalse();
+        assertThat(taken().token()).isGreaterThan(paused.token());
+
+        await(paused.release());
+        failure(take(0), LockHeldException.class);
+    }
+
+    @Test
+    void a_late_attempt_of_ones_own_does_not_hide_that_another_had_the_lock() {
+        cluster.plan(Fault.REQUEST_LATE);
+        Lease lease = taken();
+        await(cluster.delete("lock:job"));
+        await(taken().release());
+        cluster.deliver();
+        time.advance(LEASE / 3);
+        assertThat(lease.isHeld()).isFalse();
+    }
+
+    @Test
+    void a_release_frees_the_lock_behind_a_renewal_in_flight_and_a_lost_request() {
+        Lease lease = taken();
+        cluster.plan(Fault.ANSWER_LATE, Fault.REQUEST_LATE);
+        time.advance(LEASE / 3);
+        await(lease.release());
+        cluster.deliver();
+        assertThat(cluster.value()).isNull();
+        assertThat(time.timers()).isZero();
+    }
+
+    @Test
+    void tokens_grow_after_the_purge() {
+        Lease first = taken();
+        time.clock().advanceMillis(Duration.ofDays(10).toMillis());
+        cluster.purge();
+        assertThat(taken().token()).isGreaterThan(first.token());
+    }
+
+    @Test
+    void a_value_that_is_no_lock_is_left_alone() {
+        await(cluster.put("lock:job", "precious"));
+        assertThat(take(0).cause()).hasMessageContaining("a value that no lock wrote");
+    }
+
+    @Test
+    void under_random_faults_pauses_and_clocks_never_two_hold_the_lock() {
+        Random random = new Random(Seeds.seed());
+        List<Fault> faults = List.of(Fault.values());
+        cluster.otherwise(() -> random.nextBoolean() ? Fault.NONE : faults.get(random.nextInt(faults.size())));
+        List<Lease> holders = new ArrayList<>();
+        List<Lease> overlapped = new ArrayList<>();
+        for (int step = 0; step < 5000; step++) {
+            skew = random.nextLong(MARGIN + 1);
+            switch (random.nextInt(6)) {
+                case 0, 1 -> take(random.nextInt(500)).onSuccess(lease -> {
+                    holders.stream().filter(Lease::isHeld).forEach(overlapped::add);
+                    holders.add(lease);
+                });
+                case 2 -> cluster.deliver();
+                case 3 -> time.clock().advanceMillis(random.nextLong(LEASE + MARGIN));
+                case 4 -> time.advance(random.nextInt(300));
+                default -> holders.stream().skip(Math.max(0, holders.size() - random.nextInt(4))).findFirst().ifPresent(Lease::release);
+            }
+        }
+        assertThat(overlapped).isEmpty();
+        assertThat(holders.stream().map(Lease::token)).hasSizeGreaterThan(50).isSorted().doesNotHaveDuplicates();
+    }
+}
