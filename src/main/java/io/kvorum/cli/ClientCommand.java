@@ -43,6 +43,11 @@ abstract class ClientCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         execute();
+        return exitStatus();
+    }
+
+    /** What the process ends with when {@link #execute} has returned. */
+    int exitStatus() {
         return Exit.OK;
     }
 
@@ -90,7 +95,8 @@ abstract class ClientCommand implements Callable<Integer> {
         return target.timeout() == null ? options.timeout(PATIENCE) : options;
     }
 
-    private static <T> T ask(KvClientOptions options, BiFunction<Session, KvClientOptions, T> work) {
+    /** Gives the work a Vert.x for as long as it takes. */
+    static <T> T ask(KvClientOptions options, BiFunction<Session, KvClientOptions, T> work) {
         try (Session session = new Session()) {
             return work.apply(session, options);
         } catch (UnavailableException e) {

@@ -122,6 +122,7 @@ public final class Main {
                 .addSubcommand(new ExpireCommand(console))
                 .addSubcommand(new ListCommand(console))
                 .addSubcommand(new CountCommand(console))
+                .addSubcommand(new LockCommand(console))
                 .addSubcommand(new ExportCommand(console))
                 .addSubcommand(new ImportCommand(console))
                 .addSubcommand(new BackupCommand(console))

@@ -23,7 +23,7 @@ public final class ConfigLoader {
     static final String ENV_PREFIX = "KVORUM_";
 
     /** Variables of the command line, which are no settings of a node. */
-    private static final Set<String> FOREIGN_VARIABLES = Set.of(ENV_PREFIX + "SERVER", ENV_PREFIX + "CONF");
+    private static final Set<String> FOREIGN_VARIABLES = Set.of(ENV_PREFIX + "SERVER", ENV_PREFIX + "CONF", ENV_PREFIX + "LOCK_TOKEN");
 
     private static final String SCHEMA_KEY = "$schema";
     private static final String CODE = "code";
@@ -44,7 +44,7 @@ public final class ConfigLoader {
      *
      * @param file the JSON file, empty for none
      * @param environment all variables; those that do not begin with {@code KVORUM_} are ignored, and so are {@code
-     *     KVORUM_SERVER} and {@code KVORUM_CONF}, which are for the command line, those that Kubernetes makes for a service,
+     *     KVORUM_SERVER}, {@code KVORUM_CONF} and {@code KVORUM_LOCK_TOKEN}, which are for the command line, those that Kubernetes makes for a service,
      *     and empty ones, unless empty text is a value of their setting
      * @param flags text by dotted path, for example {@code quorum.w} to {@code 2}
      * @throws ConfigException when anything is wrong in any layer; it carries all errors

@@ -1,0 +1,188 @@
+package io.kvorum.cli;
+
+import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.recipe.KvLock;
+import io.kvorum.recipe.KvSharedData;
+import io.kvorum.recipe.LockHeldException;
+import io.kvorum.recipe.LockOptions;
+import io.kvorum.runtime.SystemClock;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.ExpiryText;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "lock",
+        customSynopsis = "kvorum lock [OPTIONS] NAME -- COMMAND...",
+        description = {
+            "Run a command while holding a lock.",
+            "The command finds the fencing token in " + LockCommand.TOKEN + ", and is ended when the lock is lost."
+                    + " Its exit status is passed on; 4 also says that somebody else holds the lock."
+        },
+        footer = {"%nExamples:", "  kvorum lock migration -- ./migrate.sh", "  kvorum lock report --wait 0 -- make report"})
+final class LockCommand extends ClientCommand {
+    static final String TOKEN = "KVORUM_LOCK_TOKEN";
+
+    /** The wait goes in steps, so that a signal ends it soon. */
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    private final Clock clock = new SystemClock();
+
+    @Spec
+    private CommandSpec lockSpec;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lock, any text. Its key is lock:NAME.")
+    private String name;
+
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
+    private List<String> words;
+
+    @Option(names = "--wait", paramLabel = "TIME", description = "Give up after so long: 90s, 10m; 0 tries once (default: no limit).")
+    private String wait;
+
+    @Option(names = "--lease", paramLabel = "TIME", description = "The lock is lost when no renewal succeeds for so long (default 20s).")
+    private String lease = "20s";
+
+    @Option(names = "--kill-after", paramLabel = "TIME", description = "From SIGTERM to SIGKILL, when the command must end (default 10s).")
+    private String killAfter = "10s";
+
+    @Option(names = "--max-skew", paramLabel = "TIME", description = "How far the clocks of the nodes may differ (default 10s).")
+    private String maxSkew = "10s";
+
+    private int status;
+
+    LockCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    void execute() {
+        checkWords();
+        Duration grace = time("--kill-after", killAfter);
+        LockOptions options = options(grace);
+        try (DelayedExit exit = new DelayedExit()) {
+            status = ask(target().options(console()), (session, nodes) -> {
+                KvSharedData shared = KvSharedData.create(session.vertx(), KvClient.http(session.vertx(), nodes));
+                KvLock lock = acquire(session, shared, options, exit);
+                try {
+                    return exit.signalled().isDone() ? Exit.ERROR : run(lock, grace, exit);
+                } finally {
+                    release(session, lock);
+                }
+            });
+        }
+    }
+
+    @Override
+    int exitStatus() {
+        return status;
+    }
+
+    /** If the name is a variable that nobody set, the program would be taken for the name, and its first argument would be run. */
+    private void checkWords() {
+        List<String> typed = lockSpec.commandLine().getParseResult().originalArgs();
+        if (name.isEmpty() || words == null || typed.indexOf("--") != typed.size() - words.size() - 1) {
+            throw usage("Expected the name of the lock, then --, then the command, as in: kvorum lock report -- make report");
+        }
+    }
+
+    private LockOptions options(Duration grace) {
+        try {
+            return LockOptions.DEFAULT
+                    .lease(time("--lease", lease))
+                    // With the grace in the margin, the command is dead before anybody else gets the lock.
+                    .margin(time("--max-skew", maxSkew).plus(grace))
+                    .maxWait(wait == null ? ChronoUnit.FOREVER.getDuration() : time("--wait", wait))
+                    .holder(holder());
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    private Duration time(String option, String text) {
+        if (text.strip().matches("(?i)0+ *(ms|[smhd])?")) {
+            return Duration.ZERO;
+        }
+        String expected = option + " must be a time like 500ms, 90s, 10m or 24h, or a number of seconds, found \"" + text + "\"";
+        try {
+            Expiry time = ExpiryText.ttl(option, text);
+            if (time.equals(Expiry.NEVER)) {
+                throw usage(expected);
+            }
+            return Duration.ofMillis(time.millis());
+        } catch (KvorumException e) {
+            throw usage(expected);
+        }
+    }
+
+    private static String holder() {
+        try {
+            return "process " + ProcessHandle.current().pid() + " on " + InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return LockOptions.DEFAULT.holder();
+        }
+    }
+
+    private KvLock acquire(Session session, KvSharedData shared, LockOptions options, DelayedExit exit) {
+        long startNanos = clock.nanoTime();
+        Duration step = Duration.ZERO;
+        Class<?> told = null;
+        while (true) {
+            try {
+                return session.await(shared.lock(name, options.maxWait(step)));
+            } catch (LockHeldException | UnavailableException | UnknownOutcomeException e) {
+                Duration left = options.maxWait().minusNanos(clock.nanoTime() - startNanos);
+                // If no node answers from the start, the address is most likely wrong, and a wait without a limit would never end.
+                boolean hopeless = wait == null && told == null && e instanceof UnavailableException silence && silence.status() == 0;
+                if (hopeless || left.isNegative() || exit.signalled().isDone()) {
+                    throw e instanceof LockHeldException ? new CliException(Exit.CONFLICT, "lock_held", e.getMessage()) : e;
+                }
+                if (told != e.getClass()) {
+                    told = e.getClass();
+                    console().tell("Waiting: " + e.getMessage());
+                }
+                step = left.compareTo(STEP) < 0 ? left : STEP;
+            }
+        }
+    }
+
+    private int run(KvLock lock, Duration grace, DelayedExit exit) {
+        CompletableFuture<String> lost = lock.lost().toCompletionStage().toCompletableFuture();
+        ChildProcess child = ChildProcess.start(words, Map.of(TOKEN, Long.toString(lock.token())));
+        CompletableFuture.anyOf(child.exit(), lost, exit.signalled()).join();
+        child.end(grace);
+        int childStatus = child.exit().join();
+        if (!lock.isHeld()) {
+            throw new CliException(Exit.ERROR, "lock_lost", "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
+        }
+        return childStatus;
+    }
+
+    /** The work is done by now, so a failure here does not change the exit status. */
+    private void release(Session session, KvLock lock) {
+        boolean held = lock.isHeld();
+        try {
+            session.await(lock.unlock());
+        } catch (KvClientException e) {
+            if (held) {
+                console().tell("The lock may stay taken until its lease is over: " + e.detail());
+            }
+        }
+    }
+}
