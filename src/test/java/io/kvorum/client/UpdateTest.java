@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** When an update writes again, with two nodes that answer as the test says. */
 class UpdateTest {
-    private static final UnaryOperator<Value> APPEND = value -> Value.text(value.asText() + "!");
-
     private static Vertx vertx;
 
     /** The condition of each write that arrived at either node. */
@@ -61,6 +58,10 @@ class UpdateTest {
         }));
     }
 
+    private static Value append(Value value) {
+        return Value.text(value.asText() + "!");
+    }
+
     private void succeed(HttpServerRequest request) {
         request.response().putHeader("ETag", "W/\"n:" + writes.size() + "\"").end("{\"key\":\"k\",\"value\":\"v\"}");
     }
@@ -78,7 +79,7 @@ class UpdateTest {
                 default -> succeed(request);
             }
         });
-        assertThat(await(client.update("k", APPEND)).asText()).isEqualTo("v!");
+        assertThat(await(client.update("k", UpdateTest::append)).asText()).isEqualTo("v!");
         assertThat(writes).containsExactly("\"n:0\"", "\"n:1\"", "\"n:1\"", "\"n:3\"");
         assertThat(nodes.get(0).requests()).startsWith("GET /kv/k?r=linearizable");
     }
@@ -93,7 +94,7 @@ class UpdateTest {
         for (Consumer<HttpServerRequest> answer : unknown) {
             writes.clear();
             answerWrites(answer);
-            failure(client.update("k", APPEND), UnknownOutcomeException.class);
+            failure(client.update("k", UpdateTest::append), UnknownOutcomeException.class);
             failure(client.update("k", value -> null), UnknownOutcomeException.class);
             assertThat(writes).hasSize(2);
         }
@@ -102,14 +103,14 @@ class UpdateTest {
     @Test
     void a_refusal_that_would_come_again_ends_it() {
         answerWrites(request -> refuse(request, FailureCode.NEEDS_LWW));
-        failure(client.update("k", APPEND), ConflictException.class);
+        failure(client.update("k", UpdateTest::append), ConflictException.class);
         assertThat(writes).hasSize(1);
     }
 
     @Test
     void it_gives_up_with_the_last_failure_when_its_time_is_over() {
         answerWrites(request -> refuse(request, FailureCode.PRECONDITION_FAILED));
-        Update brief = new Update(client, Duration.ofMillis(50), "k", APPEND, PutOptions.DEFAULT);
+        Update brief = new Update(client, Duration.ofMillis(50), "k", UpdateTest::append, PutOptions.DEFAULT);
         assertThat(failure(brief.run(), ConditionFailedException.class).retryable()).isFalse();
     }
 
@@ -127,7 +128,7 @@ class UpdateTest {
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", null));
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", ""));
         nodes.get(0).store("k", "v");
-        assertThat(failure(client.update("k", APPEND), RejectedException.class)).hasMessageContaining("ETag");
+        assertThat(failure(client.update("k", UpdateTest::append), RejectedException.class)).hasMessageContaining("ETag");
         assertThat(nodes.get(0).requests()).hasSize(1);
     }
 }
