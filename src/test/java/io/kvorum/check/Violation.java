@@ -18,6 +18,7 @@ public final class Violation extends AssertionError {
         READS_SEE_ACKNOWLEDGED_WRITES("a strict read sees what was acknowledged before it began"),
         LISTED_ONCE("a list shows no key twice, and all in their order"),
         READS_NEVER_GO_BACK("with blocking repair reads never go back"),
+        LINEARIZABLE("conditional writes and linearizable reads of a key fit into one order"),
         ONE_DOT_ONE_VALUE("one dot never names two values"),
         REPLICAS_AGREE("after healing and reading all replicas are alike"),
         SERVES_AGAIN("a healed cluster serves every request again"),

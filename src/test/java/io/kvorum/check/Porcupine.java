@@ -1,0 +1,89 @@
+package io.kvorum.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.testing.Program;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The linearizability checker: builds and runs the Go program in {@code src/test/go/linearizable}, which has the model of a key. */
+public final class Porcupine {
+    private static final Path SOURCE = Path.of("src", "test", "go", "linearizable");
+    private static final Path PROGRAM = Path.of("target", "linearizable").toAbsolutePath();
+
+    private static boolean built;
+
+    private Porcupine() {}
+
+    /** Skips the test where Go is missing; with {@code REQUIRE_GO=1} in the environment it fails instead. */
+    public static void require() {
+        boolean installed = Program.isInstalled("go");
+        if ("1".equals(System.getenv("REQUIRE_GO"))) {
+            assertThat(installed).as("REQUIRE_GO=1: is go on the PATH").isTrue();
+        }
+        assumeTrue(installed, "Skipped: the linearizability checker needs go on the PATH");
+    }
+
+    /** @throws Violation for the first history that is not linearizable, or stays undecided */
+    static void judge(List<Register> registers) {
+        List<List<JsonObject>> histories = registers.stream().map(Register::toJson).toList();
+        List<String> verdicts = verdicts(histories);
+        assertThat(verdicts).as("one verdict for each history").hasSameSizeAs(histories);
+        for (int i = 0; i < verdicts.size(); i++) {
+            if (!verdicts.get(i).equals("Ok")) {
+                throw new Violation(
+                        Promise.LINEARIZABLE,
+                        "Porcupine says of " + registers.get(i).key() + ": " + verdicts.get(i) + numbered(histories.get(i)));
+            }
+        }
+    }
+
+    private static String numbered(List<JsonObject> calls) {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < calls.size(); i++) {
+            JsonObject said = calls.get(i).copy();
+            said.getMap().values().removeIf(value -> value == null || value.equals(false));
+            lines.append('\n').append(i).append(' ').append(said.encode());
+        }
+        return lines.toString();
+    }
+
+    private static List<String> verdicts(List<List<JsonObject>> histories) {
+        try {
+            build();
+            Path input = Files.createTempFile(PROGRAM.getParent(), "histories", ".ndjson");
+            try {
+                Files.write(input, histories.stream().map(calls -> new JsonArray(calls).encode()).toList());
+                return run(new ProcessBuilder(PROGRAM.toString()).redirectInput(input.toFile()));
+            } finally {
+                Files.delete(input);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static synchronized void build() throws IOException {
+        if (!built) {
+            run(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", PROGRAM.toString()).directory(SOURCE.toFile()));
+            built = true;
+        }
+    }
+
+    private static List<String> run(ProcessBuilder command) throws IOException {
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IllegalStateException(String.join(" ", command.command()) + " failed: " + output);
+        }
+        return output.lines().toList();
+    }
+}

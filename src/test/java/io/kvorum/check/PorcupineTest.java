@@ -1,0 +1,170 @@
+package io.kvorum.check;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.version.HybridTimestamp;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each history is linearizable up to its last call, which makes it wrong. The ETag of the value "a" is "A". */
+class PorcupineTest {
+    private static final long SLACK_MILLIS = 100;
+
+    private long nanos;
+    private final Register register = new Register("key", () -> ++nanos, SLACK_MILLIS);
+
+    @BeforeEach
+    void requireGo() {
+        Porcupine.require();
+    }
+
+    private static Told written(String etag) {
+        return Told.written(etag, HybridTimestamp.ZERO, false);
+    }
+
+    private static Told byClock(String etag, long millis) {
+        return Told.written(etag, HybridTimestamp.ofMillis(millis), true);
+    }
+
+    private static Told shown(String value) {
+        return Told.read(value, value.toUpperCase(Locale.ROOT));
+    }
+
+    private void call(Asked asked, Told told) {
+        register.begin(asked).answered(told);
+    }
+
+    private void pass(long millis) {
+        nanos += millis * 1_000_000;
+    }
+
+    private void assertWrong(Asked asked, Told told) {
+        Porcupine.judge(List.of(register));
+        call(asked, told);
+        assertThatThrownBy(() -> Porcupine.judge(List.of(register)))
+                .isInstanceOf(Violation.class)
+                .hasMessageContaining("Illegal");
+    }
+
+    @Test
+    void two_creators_win() {
+        call(Asked.create("a"), written("A"));
+        call(Asked.create("b"), Told.conditionFailed("A"));
+        assertWrong(Asked.create("c"), written("C"));
+    }
+
+    @Test
+    void one_value_is_replaced_twice() {
+        call(Asked.put("a"), written("A"));
+        call(Asked.replace("A", "b"), written("B"));
+        assertWrong(Asked.remove("A"), written(null));
+    }
+
+    @Test
+    void condition_fails_although_it_holds() {
+        call(Asked.put("a"), written("A"));
+        assertWrong(Asked.replace("A", "b"), Told.conditionFailed("A"));
+    }
+
+    @Test
+    void failed_condition_names_what_stands_no_more() {
+        call(Asked.put("a"), written("A"));
+        call(Asked.put("b"), Told.UNKNOWN);
+        call(Asked.DELETE, written(null));
+        assertWrong(Asked.create("c"), Told.conditionFailed("A"));
+    }
+
+    @Test
+    void concurrent_writes_are_seen_in_both_orders() {
+        Register.Call slow = register.begin(Asked.put("a"));
+        call(Asked.put("b"), written("B"));
+        slow.answered(written("A"));
+        call(Asked.READ, shown("b"));
+        assertWrong(Asked.READ, shown("a"));
+    }
+
+    @Test
+    void refused_write_appears() {
+        call(Asked.create("a"), Told.NOTHING);
+        assertWrong(Asked.READ, shown("a"));
+    }
+
+    @Test
+    void write_of_unknown_outcome_appears_late_and_vanishes() {
+        call(Asked.create("a"), Told.UNKNOWN);
+        call(Asked.READ, Told.ABSENT);
+        call(Asked.create("b"), Told.conditionFailed("A"));
+        assertWrong(Asked.READ, Told.ABSENT);
+    }
+
+    @Test
+    void write_of_unknown_outcome_is_done_twice() {
+        call(Asked.create("a"), Told.UNKNOWN);
+        call(Asked.create("b"), Told.UNKNOWN);
+        call(Asked.create("c"), Told.conditionFailed("A"));
+        call(Asked.remove("A"), written(null));
+        assertWrong(Asked.create("d"), Told.conditionFailed("A"));
+    }
+
+    @Test
+    void write_of_unknown_outcome_ignores_its_condition() {
+        call(Asked.create("a"), written("A"));
+        call(Asked.DELETE, Told.UNKNOWN);
+        call(Asked.create("b"), Told.UNKNOWN);
+        call(Asked.create("c"), Told.UNKNOWN);
+        call(Asked.READ, shown("b"));
+        assertWrong(Asked.READ, shown("c"));
+    }
+
+    @Test
+    void value_ends_too_soon() {
+        call(Asked.create("a").lasting(1_000), written("A"));
+        pass(1_000 - SLACK_MILLIS - 1);
+        assertWrong(Asked.READ, Told.ABSENT);
+    }
+
+    @Test
+    void value_ends_too_late() {
+        call(Asked.create("a").lasting(1_000), written("A"));
+        pass(1_000 + SLACK_MILLIS - 1);
+        call(Asked.READ, shown("a"));
+        pass(2);
+        assertWrong(Asked.READ, shown("a"));
+    }
+
+    @Test
+    void value_that_ended_comes_back() {
+        call(Asked.create("a").lasting(1_000), written("A"));
+        pass(1_000);
+        call(Asked.READ, Told.ABSENT);
+        assertWrong(Asked.READ, shown("a"));
+    }
+
+    @Test
+    void change_of_the_end_changes_the_value() {
+        call(Asked.create("a").lasting(1_000), written("A"));
+        call(Asked.changeEnd("A", 0), written("B"));
+        pass(2_000);
+        call(Asked.READ, Told.read("a", "B"));
+        assertWrong(Asked.READ, shown("b"));
+    }
+
+    @Test
+    void plain_write_is_lost_although_its_timestamp_is_the_latest() {
+        call(Asked.put("a"), byClock("A", 2));
+        call(Asked.put("b"), byClock("B", 1));
+        call(Asked.READ, shown("a"));
+        call(Asked.put("c"), byClock("C", 3));
+        assertWrong(Asked.READ, shown("a"));
+    }
+
+    @Test
+    void read_is_stale_in_the_longest_history_half_of_whose_outcomes_are_unknown() {
+        for (int i = 1; i < Register.MOST_CALLS; i++) {
+            call(Asked.put("v" + i), i % 2 == 0 ? Told.UNKNOWN : written("V" + i));
+        }
+        assertWrong(Asked.READ, shown("v97"));
+    }
+}

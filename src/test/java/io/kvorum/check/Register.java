@@ -1,0 +1,131 @@
+package io.kvorum.check;
+
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** The history of one key that has to be linearizable. A call is noted before it is sent, its answer after it came. Thread-safe. */
+public final class Register {
+    static final int MOST_CALLS = 100;
+
+    private final String key;
+    private final LongSupplier nanos;
+    private final long slackMillis;
+    private final List<Call> calls = new ArrayList<>();
+    /** Definite answers, in the order in which they came. */
+    private final List<Told> heard = new ArrayList<>();
+
+    private int underWay;
+
+    /**
+     * @param nanos the one clock of all clients
+     * @param slackMillis so much sooner or later a value may end, because the clocks of nodes are wrong
+     */
+    Register(String key, LongSupplier nanos, long slackMillis) {
+        this.key = key;
+        this.nanos = nanos;
+        this.slackMillis = slackMillis;
+    }
+
+    /** One request. Its outcome is unknown until it is answered. */
+    public final class Call {
+        private final Asked asked;
+        private final long began = nanos.getAsLong();
+        private long ended;
+        private Told told = Told.UNKNOWN;
+
+        private Call(Asked asked) {
+            this.asked = asked;
+        }
+
+        public Register register() {
+            return Register.this;
+        }
+
+        public Asked asked() {
+            return asked;
+        }
+
+        /** To be called once. */
+        public void answered(Told answer) {
+            synchronized (Register.this) {
+                underWay--;
+                ended = nanos.getAsLong();
+                told = answer;
+                if (answer.isDefinite()) {
+                    heard.add(answer);
+                } else if (asked.isRead() || answer.equals(Told.NOTHING)) {
+                    calls.remove(this);
+                }
+            }
+        }
+
+        /** Last-write-wins drops a plain write at once if an earlier one has a later timestamp. */
+        private boolean mayLoseTo(Call other) {
+            return told.byClock()
+                    && other != this
+                    && other.asked.isPlainWrite()
+                    && other.began <= ended
+                    && (!other.told.isWritten() || other.told.timestamp().compareTo(told.timestamp()) >= 0);
+        }
+
+        private JsonObject toJson() {
+            Told.Outcome judged = calls.stream().anyMatch(this::mayLoseTo) ? Told.Outcome.UNKNOWN : told.outcome();
+            JsonObject json = new JsonObject()
+                    .put("began", began)
+                    .put("ended", ended)
+                    .put("outcome", judged.name())
+                    .put("value", asked.isRead() ? told.value() : asked.value())
+                    .put("etag", told.etag())
+                    .put("ifAbsent", asked.ifAbsent())
+                    .put("ifMatch", asked.ifMatch())
+                    .put("keepsValue", asked.verb() == Asked.Verb.PATCH);
+            if (asked.ttlMillis() > 0) {
+                json.put("ttl", asked.ttlMillis() * 1_000_000).put("slack", slackMillis * 1_000_000);
+            }
+            return json;
+        }
+    }
+
+    public String key() {
+        return key;
+    }
+
+    public synchronized Call begin(Asked asked) {
+        Call call = new Call(asked);
+        calls.add(call);
+        underWay++;
+        return call;
+    }
+
+    /** Whether a conditional write has succeeded, so that a majority of the replicas has a promise. */
+    public synchronized boolean isReserved() {
+        return calls.stream().anyMatch(call -> call.asked.isConditional() && call.told.isWritten());
+    }
+
+    synchronized int size() {
+        return calls.size();
+    }
+
+    synchronized int underWay() {
+        return underWay;
+    }
+
+    synchronized int definite() {
+        return heard.size();
+    }
+
+    /** The definite answer that came so many before the last one. */
+    synchronized Told heard(int ago) {
+        return ago < heard.size() ? heard.get(heard.size() - 1 - ago) : Told.ABSENT;
+    }
+
+    /** The calls as the checker reads them. A read that is still under way tells nothing. */
+    synchronized List<JsonObject> toJson() {
+        return calls.stream()
+                .filter(call -> !call.asked.isRead() || call.told.isDefinite())
+                .map(Call::toJson)
+                .toList();
+    }
+}

@@ -1,0 +1,117 @@
+package io.kvorum.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.testing.Coverage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.LongSupplier;
+
+/**
+ * Draws what clients ask of keys that have to be linearizable, and has the histories judged. Clients crowd on a few keys at a time,
+ * and now and then come back to an earlier one. Thread-safe.
+ */
+public final class Registers {
+    /** All their keys begin with it. */
+    public static final String PREFIX = "register";
+
+    /** What {@link #judge} counts: histories with a conditional write that succeeded, and ten definite answers or more. */
+    public static final String HISTORIES = "linearizable histories";
+
+    private static final String DEFINITE = "linearizable calls with a definite answer";
+    private static final String UNKNOWN = "linearizable calls of unknown outcome";
+    private static final int FEWEST_DEFINITE = 10;
+    private static final int HOT_KEYS = 3;
+    private static final int MOST_UNDER_WAY = 5;
+    /** After so many more draws on average, a key that has its definite answers makes room for a new one. */
+    private static final int STAY = 2;
+    /** The same for one of the hot keys, so that some histories become as long as they may. */
+    private static final int LONG_STAY = 20;
+    /** Leaves room for a read after the faults. */
+    private static final int MOST_DRAWN = Register.MOST_CALLS - 1;
+
+    private final LongSupplier nanos;
+    private final long slackMillis;
+    private final List<Register> all = new ArrayList<>();
+    private final Register[] hot = new Register[HOT_KEYS];
+    private int values;
+
+    /** The parameters are those of each {@link Register}. */
+    public Registers(LongSupplier nanos, long slackMillis) {
+        this.nanos = nanos;
+        this.slackMillis = slackMillis;
+    }
+
+    /** The key for the next calls. */
+    public synchronized Register any(Random random) {
+        if (!all.isEmpty() && random.nextInt(8) == 0) {
+            return all.get(random.nextInt(all.size()));
+        }
+        int place = random.nextInt(HOT_KEYS);
+        Register last = hot[place];
+        if (last == null || last.size() >= MOST_DRAWN || (isTelling(last) && random.nextInt(place == 0 ? LONG_STAY : STAY) == 0)) {
+            hot[place] = new Register(PREFIX + all.size(), nanos, slackMillis);
+            all.add(hot[place]);
+        }
+        return hot[place];
+    }
+
+    /** Begins any call; null when the key has enough of them, under way or in all. */
+    public synchronized Register.Call begin(Register register, Random random) {
+        boolean full = register.size() >= MOST_DRAWN || register.underWay() >= MOST_UNDER_WAY;
+        return full ? null : register.begin(draw(register, random));
+    }
+
+    private Asked draw(Register register, Random random) {
+        String value = "v" + ++values;
+        Told seen = register.heard(random.nextInt(6) == 0 ? random.nextInt(5) : 0);
+        // From a millisecond to sixteen seconds, so that values end inside rounds as well as during faults.
+        long ttl = random.nextInt(5) == 0 ? 1L << random.nextInt(15) : 0;
+        // The first round of a key is to meet plain writes often.
+        if (random.nextInt(register.isReserved() ? 7 : 3) == 0) {
+            return random.nextInt(4) == 0 ? Asked.DELETE : Asked.put(value).lasting(ttl);
+        }
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2 -> Asked.READ;
+            case 3 -> Asked.GET;
+            case 4 -> Asked.create(value).lasting(ttl);
+            case 5, 6 -> seen.etag() == null ? Asked.create(value) : Asked.remove(seen.etag());
+            case 7 -> seen.etag() == null ? Asked.READ : Asked.changeEnd(seen.etag(), ttl);
+            default -> Asked.after(seen, value).lasting(ttl);
+        };
+    }
+
+    public synchronized List<Register> all() {
+        return List.copyOf(all);
+    }
+
+    /** How many count as {@link #HISTORIES} so far. */
+    public long histories() {
+        return all().stream().filter(Registers::isTelling).count();
+    }
+
+    private static boolean isTelling(Register register) {
+        return register.definite() >= FEWEST_DEFINITE && register.isReserved();
+    }
+
+    /**
+     * Judges all histories, and counts them and their calls.
+     *
+     * @throws Violation when one is not linearizable, or stays undecided
+     */
+    public void judge(Coverage coverage) {
+        Porcupine.judge(all());
+        coverage.add(HISTORIES, histories());
+        for (Register register : all()) {
+            coverage.add(DEFINITE, register.definite());
+            coverage.add(UNKNOWN, register.size() - register.definite());
+        }
+    }
+
+    /** A store that answers nothing is linearizable too. So this fails unless there was enough to judge. */
+    public static void requireEnough(Coverage coverage, long histories) {
+        assertThat(coverage.times(HISTORIES)).as(HISTORIES).isGreaterThanOrEqualTo(histories);
+        assertThat(coverage.times(UNKNOWN)).as(UNKNOWN).isLessThan(coverage.times(DEFINITE) / 5);
+    }
+}

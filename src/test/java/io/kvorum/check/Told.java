@@ -1,0 +1,48 @@
+package io.kvorum.check;
+
+import io.kvorum.version.HybridTimestamp;
+
+/**
+ * What a client was told of a {@link Register}.
+ *
+ * @param value that a read showed, else null
+ * @param etag of the value that was read, was written or made the condition fail; null when there is no value
+ * @param timestamp of a write that was done, else null
+ * @param byClock whether that write may have gone without a round, so that its timestamp decides its place
+ */
+public record Told(Outcome outcome, String value, String etag, HybridTimestamp timestamp, boolean byClock) {
+    public static final Told ABSENT = read(null, null);
+    public static final Told UNKNOWN = new Told(Outcome.UNKNOWN, null, null, null, false);
+    public static final Told NOTHING = new Told(Outcome.NOTHING, null, null, null, false);
+
+    /** What became of a call. */
+    public enum Outcome {
+        READ,
+        WRITTEN,
+        CONDITION_FAILED,
+        /** The write may take effect at any time after it began, or never. */
+        UNKNOWN,
+        /** The call changed nothing, and showed nothing that has to be linearizable. */
+        NOTHING
+    }
+
+    public static Told read(String value, String etag) {
+        return new Told(Outcome.READ, value, etag, null, false);
+    }
+
+    public static Told written(String etag, HybridTimestamp timestamp, boolean byClock) {
+        return new Told(Outcome.WRITTEN, null, etag, timestamp, byClock);
+    }
+
+    public static Told conditionFailed(String standing) {
+        return new Told(Outcome.CONDITION_FAILED, null, standing, null, false);
+    }
+
+    public boolean isWritten() {
+        return outcome == Outcome.WRITTEN;
+    }
+
+    public boolean isDefinite() {
+        return outcome != Outcome.UNKNOWN && outcome != Outcome.NOTHING;
+    }
+}
