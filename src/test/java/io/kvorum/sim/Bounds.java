@@ -9,8 +9,8 @@ import io.vertx.core.buffer.Buffer;
 /** Looks at what could grow: batches as they travel, and what waits in each node, every quarter of a second. */
 final class Bounds {
     private static final long EVERY_NANOS = 250_000_000L;
-    /** Two lanes to each peer, each with eight batches waiting at the most, see {@code peer.Lane}. */
-    private static final int WAITING_BATCHES = 2 * 8;
+    /** Three lanes to each peer for what is small, each with eight batches waiting at the most, see {@code peer.Lane}. */
+    private static final int WAITING_BATCHES = 3 * 8;
 
     private final SimCluster cluster;
 

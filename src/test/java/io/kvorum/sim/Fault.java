@@ -63,12 +63,31 @@ record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int 
     }
 
     private static final int MOST = 14;
+    private static final int MOST_LOST_DISKS = 2;
 
     /** Faults for a run of about this length. */
     static List<Fault> draw(Random random, SimSettings settings, long lengthMillis) {
+        return draw(random, settings, lengthMillis, random.nextInt(MOST + 1), Kind.values());
+    }
+
+    /**
+     * The same with more of what rounds and voter lists have to cope with. No node comes back on old files, for it would break its
+     * promises, and one disk of the cluster always stays.
+     */
+    static List<Fault> drawForRounds(Random random, SimSettings settings, long lengthMillis) {
+        List<Fault> faults = draw(random, settings, lengthMillis);
+        faults.addAll(draw(random, settings, lengthMillis, 4, Kind.LOSS, Kind.REORDERING, Kind.CUT_ONE_WAY, Kind.CRASH_LOOP, Kind.CLOCK_SKEW));
+        faults.addAll(draw(random, settings, lengthMillis, random.nextInt(5), Kind.JOIN, Kind.LEAVE, Kind.EMPTY_DISK, Kind.SPLIT));
+        faults.removeIf(fault -> fault.kind == Kind.OLD_DISK);
+        faults.removeAll(faults.stream()
+                .filter(fault -> fault.kind == Kind.EMPTY_DISK || fault.kind == Kind.BIT_FLIP)
+                .skip(MOST_LOST_DISKS)
+                .toList());
+        return faults;
+    }
+
+    private static List<Fault> draw(Random random, SimSettings settings, long lengthMillis, int count, Kind... kinds) {
         List<Fault> faults = new ArrayList<>();
-        Kind[] kinds = Kind.values();
-        int count = random.nextInt(MOST + 1);
         for (int i = 0; i < count; i++) {
             faults.add(new Fault(
                     kinds[random.nextInt(kinds.length)],

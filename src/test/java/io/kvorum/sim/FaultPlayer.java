@@ -13,9 +13,12 @@ final class FaultPlayer {
     private static final int DOWN_MILLIS = 200;
 
     private final SimCluster cluster;
+    private final boolean unnoticedFlips;
     private boolean over;
 
-    FaultPlayer(SimCluster cluster) {
+    /** @param unnoticedFlips whether bits also flip where no node can tell that it has lost something */
+    FaultPlayer(SimCluster cluster, boolean unnoticedFlips) {
+        this.unnoticedFlips = unnoticedFlips;
         this.cluster = cluster;
     }
 
@@ -95,7 +98,7 @@ final class FaultPlayer {
             }
             case EMPTY_DISK -> replaceDisk(node, fault.forMillis(), node::wipe);
             case OLD_DISK -> oldDisk(fault, node);
-            case BIT_FLIP -> replaceDisk(node, fault.forMillis(), node::flipBit);
+            case BIT_FLIP -> replaceDisk(node, fault.forMillis(), () -> node.flipBit(unnoticedFlips));
             case FSYNC_FAILURE -> {
                 int rarity = 1 + fault.amount() % 5;
                 int[] syncs = new int[1];

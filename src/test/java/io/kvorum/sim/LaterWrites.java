@@ -5,8 +5,6 @@ import io.kvorum.bus.StorageMessages.MergeResults;
 import io.kvorum.check.History;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.cluster.Topology;
-import io.kvorum.ring.Ring;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
@@ -107,7 +105,7 @@ final class LaterWrites {
         boolean allowed = member.isUp()
                 && member.process().level() >= Level.ATTRIBUTES.number()
                 && cluster.knowsNewestMembers(member);
-        List<SimNode> replicas = allowed ? replicas(member.process().topology(), key) : List.of();
+        List<SimNode> replicas = allowed ? cluster.replicas(member.process().topology(), key) : List.of();
         if (!allowed || !replicas.stream().allMatch(SimNode::isUp)) {
             return;
         }
@@ -127,14 +125,6 @@ final class LaterWrites {
                         cluster.settings().spec().w());
         Write write = new Write(record, timestamp, told);
         replicas.forEach(write::give);
-    }
-
-    private List<SimNode> replicas(Topology topology, String key) {
-        Ring ring = Ring.of(
-                topology.epoch(), topology.memberIds(), cluster.settings().vnodes());
-        return ring.preferenceList(key, cluster.settings().spec().n()).nodes().stream()
-                .map(cluster::node)
-                .toList();
     }
 
     private static String text(int number) {

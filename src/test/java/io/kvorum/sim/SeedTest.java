@@ -24,6 +24,11 @@ record SeedTest(
 
     /** @param mustHappen what the default seeds must have met together */
     void run(String... mustHappen) {
+        run(run -> run.coverage().requireAll(mustHappen));
+    }
+
+    /** @param enough fails unless the seeds together were worth running; not asked about fewer than the default ones */
+    void run(Consumer<SeedRun> enough) {
         Long minutes = Long.getLong(name + ".minutes");
         long seeds = Long.getLong(name + ".seeds", minutes == null ? defaultSeeds : Integer.MAX_VALUE);
         long from = Long.getLong(name + ".from", minutes == null ? 1 : SeedRun.fresh());
@@ -42,7 +47,7 @@ record SeedTest(
         run.failures().forEach(this::explain);
         assertThat(run.failures()).as("seeds that broke a promise").isEmpty();
         if (run.seeds() >= defaultSeeds) {
-            run.coverage().requireAll(mustHappen);
+            enough.accept(run);
         }
     }
 

@@ -198,11 +198,12 @@ final class SimClient {
         });
     }
 
-    private long deadline() {
+    long deadline() {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * 1_000_000;
     }
 
-    private Outcome foreseen(Throwable failure) {
+    /** What a failure says of a write. One that no client should ever hear breaks a promise. */
+    Outcome foreseen(Throwable failure) {
         if (failure instanceof KvorumException known && known.code() != FailureCode.INTERNAL) {
             cluster.coverage().count("client heard " + known.code().code());
             cluster.log(() -> name + " heard " + known.getMessage());
@@ -213,7 +214,7 @@ final class SimClient {
     }
 
     /** Calls a node; the answer is null when none will come. */
-    private <A> void call(SimNode node, Question<A> question, Consumer<Future<A>> answered) {
+    <A> void call(SimNode node, Question<A> question, Consumer<Future<A>> answered) {
         long began = cluster.time().nowNanos();
         SimProcess life = node.process();
         boolean[] ended = new boolean[1];

@@ -1,6 +1,7 @@
 package io.kvorum.sim;
 
 import io.kvorum.check.History;
+import io.kvorum.check.Registers;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.Life;
@@ -10,7 +11,9 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.replication.RepairMode;
+import io.kvorum.ring.Ring;
 import io.kvorum.testing.Coverage;
+import io.kvorum.version.Attribute;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.MalformedRecordException;
@@ -43,6 +46,7 @@ final class SimCluster implements SimWire.WireSpy {
     private final SimNetwork network;
     private final History history;
     private final Bounds bounds = new Bounds(this);
+    private final LostVotes lostVotes = new LostVotes(this);
     private final LaterWrites later;
     private final List<SimNode> nodes = new ArrayList<>();
     private final Map<String, SimNode> byAddress = new HashMap<>();
@@ -110,6 +114,10 @@ final class SimCluster implements SimWire.WireSpy {
         return history;
     }
 
+    LostVotes lostVotes() {
+        return lostVotes;
+    }
+
     LaterWrites later() {
         return later;
     }
@@ -126,6 +134,12 @@ final class SimCluster implements SimWire.WireSpy {
     /** The node at the address, null where there is none. */
     SimNode nodeAt(String address) {
         return byAddress.get(address);
+    }
+
+    /** The nodes that hold the key by this member list, in preference order. */
+    List<SimNode> replicas(Topology topology, String key) {
+        Ring ring = Ring.of(topology.epoch(), topology.memberIds(), settings.vnodes());
+        return ring.preferenceList(key, settings.spec().n()).nodes().stream().map(this::node).toList();
     }
 
     /** Whether no node knows of a change of the member list of which this one does not: two halves may each have made one. */
@@ -164,6 +178,7 @@ final class SimCluster implements SimWire.WireSpy {
     /** Somebody asks that the node be let go; it may be at any time from now on. */
     void askedToGo(String id) {
         askedToGo.add(id);
+        lostVotes.askedToGo();
     }
 
     /** Somebody was told that the node has left. */
@@ -177,6 +192,7 @@ final class SimCluster implements SimWire.WireSpy {
     /** A node's disk lost what it held, and perhaps was the only one that knew who had left. */
     void lostDisk(String id, boolean unnoticed) {
         history.lostDisk(id, unnoticed ? History.NOTHING : settings.spec().w());
+        lostVotes.lostDisk(id);
         letGo.clear();
         vouchedFor.remove(id);
         if (!unnoticed) {
@@ -284,12 +300,16 @@ final class SimCluster implements SimWire.WireSpy {
         time.trace(call.path(), to.hashCode() * 31L + size);
         bounds.arrived(to, call);
         later.requireNone(node(to), call.body());
-        if (call.path().equals("/internal/replicate")) {
+        if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());
         }
         if (call.path().startsWith("/internal/purge")) {
             for (String line : call.body().toString().lines().toList()) {
                 JsonObject tombstone = new JsonObject(line);
+                if (tombstone.getString("key").startsWith(Registers.PREFIX)) {
+                    coverage.count("purge of a register asked");
+                    continue;
+                }
                 history.purge(
                         tombstone.getString("key"),
                         tombstone.getLong("millis"),
@@ -342,7 +362,11 @@ final class SimCluster implements SimWire.WireSpy {
             var record = RecordCodec.decode(line);
             later.requireKept(record);
             for (Sibling sibling : record.versioned().siblings()) {
-                Written written = new Written(record.key(), sibling.value(), sibling.attributes());
+                if (sibling.isOfRound() && sibling.isTombstone()) {
+                    // A round writes down under its dot that a value has ended.
+                    continue;
+                }
+                Written written = new Written(record.key(), sibling.value(), sibling.attributes().without(Attribute.ROUND));
                 Written known = writtenUnder.putIfAbsent(sibling.dot(), written);
                 if (known != null && !known.equals(written)) {
                     broken(new Violation(

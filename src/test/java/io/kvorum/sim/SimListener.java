@@ -108,7 +108,9 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void roundEnded(boolean written) {}
+    public void roundEnded(boolean written) {
+        saw(written ? "round done" : "round failed");
+    }
 
     @Override
     public void hedged(String late) {

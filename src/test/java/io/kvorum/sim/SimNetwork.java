@@ -1,5 +1,6 @@
 package io.kvorum.sim;
 
+import io.kvorum.peer.Wire;
 import io.kvorum.testing.Coverage;
 import java.util.Map;
 import java.util.Random;
@@ -15,6 +16,14 @@ final class SimNetwork {
     private final Random random;
     private final Coverage coverage;
     private final Map<String, Link> links = new TreeMap<>();
+
+    private Holder holder = (from, call, send) -> false;
+
+    /** May keep a call back, and send it later or never. */
+    @FunctionalInterface
+    interface Holder {
+        boolean holds(String from, Wire.Call call, Runnable send);
+    }
 
     /** One way from one node to another. */
     static final class Link {
@@ -44,8 +53,19 @@ final class SimNetwork {
         send(link(from, to), arrival);
     }
 
-    /** Brings a message over, perhaps twice, or loses it. */
-    void deliverPerhapsTwice(String from, String to, Runnable arrival) {
+    void holdBy(Holder other) {
+        holder = other;
+    }
+
+    /** Brings a call over, perhaps twice, or loses it. */
+    void deliverCall(String from, String to, Wire.Call call, Runnable arrival) {
+        Runnable send = () -> deliverPerhapsTwice(from, to, arrival);
+        if (!holder.holds(from, call, send)) {
+            send.run();
+        }
+    }
+
+    private void deliverPerhapsTwice(String from, String to, Runnable arrival) {
         Link link = link(from, to);
         send(link, arrival);
         if (link.duplication > 0 && random.nextDouble() < link.duplication) {

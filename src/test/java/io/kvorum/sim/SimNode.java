@@ -6,6 +6,7 @@ import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.peer.Wire;
@@ -15,6 +16,7 @@ import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.FaultyDisk.PowerLoss;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -262,6 +264,21 @@ final class SimNode {
         return fetched.found().get(0).record();
     }
 
+    /** The same as a state, which is empty then. */
+    Versioned state(String key) {
+        Record held = held(key);
+        return held == null ? Versioned.empty() : held.versioned();
+    }
+
+    /** Whether the node takes part in the rounds of all its keys. */
+    boolean votes() {
+        return isUp() && !process.isReceiving() && process.voting() != null && process.voting().state().equals(VotingStatus.READY);
+    }
+
+    boolean wasStarted() {
+        return loop != null;
+    }
+
     /** SIGKILL: what was written is in the cache still. */
     void kill() {
         crash(false);
@@ -387,8 +404,12 @@ final class SimNode {
         }
     }
 
-    /** One bit of the disk turns over; only while the node is down. */
-    void flipBit() {
+    /**
+     * One bit of the disk turns over; only while the node is down.
+     *
+     * @param mayGoUnnoticed whether it may be one that looks like a torn tail
+     */
+    void flipBit(boolean mayGoUnnoticed) {
         Map<String, byte[]> all = backup();
         String[] names = all.entrySet().stream()
                 .filter(file ->
@@ -401,6 +422,9 @@ final class SimNode {
         }
         String name = names[random.nextInt(names.length)];
         BitFlip flip = new BitFlip(name, random.nextInt(all.get(name).length), random.nextInt(8));
+        if (!mayGoUnnoticed && !flip.isNoTear(all)) {
+            return;
+        }
         mustRefuse |= flip.isNoTear(all);
         all.put(name, flip.applied(all.get(name)));
         disk = FaultyDisk.holding(all);

@@ -6,6 +6,7 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.HealthSource.Status;
 import io.kvorum.http.InternalCalls;
@@ -182,6 +183,11 @@ final class SimProcess {
     /** Null before it was made. */
     CoordinatorService coordinator() {
         return coordinator;
+    }
+
+    /** Null while not all members know conditional writes. */
+    VotingStatus voting() {
+        return coordinator == null ? null : coordinator.voters().status();
     }
 
     StorageService storage() {

@@ -48,11 +48,12 @@ record SimSettings(
 
     static final int BATCH_BYTES = 8_192;
 
+    private static final int PLAIN_CALLS_BESIDE_ROUNDS = 120;
     private static final int PORT = 7_000;
 
     private static final int SLOW_THINK_MILLIS = 2_000;
     /** As short as may be with these timeouts and clocks. */
-    private static final int SHORT_KEEP_SECONDS = 52;
+    static final int SHORT_KEEP_SECONDS = 52;
 
     private static final List<QuorumSpec> SPECS = List.of(
             new QuorumSpec(3, 2, 2),
@@ -92,8 +93,13 @@ record SimSettings(
 
     /** Three nodes as most people run them, and nothing at random. */
     static SimSettings ofThreeNodes() {
+        return of(3);
+    }
+
+    /** The same with any number of nodes. */
+    static SimSettings of(int nodes) {
         return new SimSettings(
-                3,
+                nodes,
                 0,
                 new QuorumSpec(3, 2, 2),
                 ConflictPolicy.LWW,
@@ -121,6 +127,13 @@ record SimSettings(
     /** The same with values most or all of which end by themselves. */
     SimSettings ending() {
         return with(thinkMillis, keepSeconds, oneOf(new Random(operations), List.of(50, 80, 95, 100)));
+    }
+
+    /** The same where conditional writes are possible. One client of plain keys is left, whose pace sets the length of the run. */
+    SimSettings conditional() {
+        return new SimSettings(
+                nodes, spare, spec, ConflictPolicy.LWW, repair, vnodes, 4 * segmentBytes, batchRecords, hintRecords, siblings,
+                snapshotMillis, peerTimeoutMillis, 1, PLAIN_CALLS_BESIDE_ROUNDS, coldKeys, 300 + thinkMillis / 2, keepSeconds, endingPercent);
     }
 
     private SimSettings with(int otherThinkMillis, int otherKeepSeconds, int otherEndingPercent) {

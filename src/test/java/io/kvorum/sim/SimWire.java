@@ -61,7 +61,7 @@ final class SimWire implements Wire {
             return answer.future();
         }
         String to = node.id();
-        network.deliverPerhapsTwice(from, to, () -> {
+        network.deliverCall(from, to, call, () -> {
             if (!node.isRunning()) {
                 back(to, () -> answer.tryFail(new ConnectException("Connection refused")));
                 return;

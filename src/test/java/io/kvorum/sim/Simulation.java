@@ -35,6 +35,8 @@ final class Simulation {
     private final Random random;
     /** Null when nobody lists the keys. */
     private SimLister lister;
+    /** Null when nobody writes conditionally. */
+    private RegisterLoad conditional;
 
     /** What a run came to. */
     record Report(
@@ -124,10 +126,26 @@ final class Simulation {
         return new Simulation(seed, settings, faults, upgrade, log).run();
     }
 
+    /** Runs a seed with clients that write conditionally. One cluster of four removes tombstones, one of ten is upgraded meanwhile. */
+    static Report runConditional(long seed, Consumer<String> log) {
+        boolean purges = seed % 4 == 0;
+        SimSettings settings = purges ? settings(seed).conditional().purging() : settings(seed).conditional();
+        List<Fault> faults = Fault.drawForRounds(new Random(seed + 2), settings, lengthMillis(settings));
+        faults.removeIf(fault -> purges && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
+        Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.done(settings);
+        Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
+        simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
+        return simulation.run();
+    }
+
     private Report run() {
         comeUp();
         work();
         heal();
+        if (conditional != null) {
+            cluster.history().verify();
+            new RegisterAftermath(cluster, conditional.registers(), members(), random).judge();
+        }
         // One that has forgotten a key that is written anew has seen less of it than others: reads find that, and
         // comparisons once a day.
         if (seed % 2 == 0 || settings.endingPercent() > 0) {
@@ -166,19 +184,22 @@ final class Simulation {
     }
 
     private void work() {
-        FaultPlayer player = new FaultPlayer(cluster);
+        FaultPlayer player = new FaultPlayer(cluster, conditional == null);
         player.play(faults);
         player.exchange(upgrade.exchanges());
         cluster.later().begin();
         if (lister != null) {
             lister.begin();
         }
+        if (conditional != null) {
+            conditional.begin(lengthMillis(settings));
+        }
         int[] working = {settings.clients()};
         for (int i = 0; i < settings.clients(); i++) {
             SimClient client = new SimClient(cluster, "client" + i, new Random(seed + 50 + i));
             client.work(settings.operations() / settings.clients(), () -> working[0]--);
         }
-        if (!cluster.time().runUntil(() -> working[0] == 0, LONGEST_WORK)) {
+        if (!cluster.time().runUntil(() -> working[0] == 0 && (conditional == null || conditional.isOver()), LONGEST_WORK)) {
             throw unless(new Violation(Promise.REQUESTS_END, "Clients wait for ever"));
         }
         cluster.later().end();

@@ -30,6 +30,16 @@ record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), List.of());
     }
 
+    /** The first members are of the released build, and get today's one by one in the first seconds. */
+    static Upgrade early(SimSettings settings) {
+        List<SimBuild> atFirst = IntStream.range(0, settings.nodes() + settings.spare())
+                .mapToObj(node -> node < settings.nodes() ? SimBuild.RELEASED : SimBuild.TODAY)
+                .toList();
+        return new Upgrade(
+                atFirst,
+                IntStream.range(0, settings.nodes()).mapToObj(node -> new Exchange(500L * (node + 1), node, SimBuild.TODAY)).toList());
+    }
+
     /** Half of all clusters stay at the first level. */
     static Upgrade draw(long seed, SimSettings settings, long lengthMillis) {
         Random random = new Random(seed * SPREAD);
