@@ -1,0 +1,50 @@
+package io.kvorum.quorum;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class VoteTallyTest {
+    private static final long NOW = 1_000;
+    private static final long SKEW = 100;
+
+    private final VoteTally tally = new VoteTally(List.of("a", "b", "c"), 2, NOW, SKEW);
+
+    @Test
+    void a_clock_beyond_the_allowed_skew_ends_no_value() {
+        Record ending = Versions.ending("key", "a", NOW, "value", SKEW);
+        tally.count("a", Vote.yes(ending, NOW));
+        tally.count("b", Vote.yes(ending, NOW + SKEW + 1));
+        assertThat(tally.isSettled()).isTrue();
+
+        tally.count("c", Vote.yes(ending, NOW + SKEW));
+        assertThat(tally.isSettled()).isFalse();
+    }
+
+    @Test
+    void the_promise_of_a_wrong_clock_is_exceeded_only_when_no_majority_does_without() {
+        HybridTimestamp far = HybridTimestamp.ofMillis(10 * NOW);
+        tally.count("a", Vote.overtakenBy(far));
+        assertThat(tally.isOvertaken()).isFalse();
+        assertThat(tally.floor()).isEqualTo(HybridTimestamp.ZERO);
+
+        tally.count("b", Vote.overtakenBy(far));
+        assertThat(tally.floor()).isEqualTo(far);
+    }
+
+    @Test
+    void a_failure_decides_when_the_other_replicas_are_too_few() {
+        KvorumException full = new KvorumException(FailureCode.DISK_FULL, "full");
+        tally.count("a", Vote.failed(full));
+        tally.count("b", Vote.failed(new IllegalStateException()));
+        assertThat(tally.decisiveFailure(full::equals)).isNull();
+
+        tally.count("c", Vote.failed(full));
+        assertThat(tally.decisiveFailure(full::equals)).isSameAs(full);
+    }
+}

@@ -1,0 +1,26 @@
+package io.kvorum.replication.repair;
+
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class OpenPromisesTest {
+    @Test
+    void a_key_whose_round_failed_has_its_turn_again_behind_the_others() {
+        VirtualTime time = new VirtualTime();
+        List<String> rounds = new ArrayList<>();
+        OpenPromises open = new OpenPromises(time.scheduler(), key -> {
+            rounds.add(key);
+            return rounds.size() == 1 ? Future.failedFuture("no voters") : Future.succeededFuture();
+        });
+
+        List.of("a", "b", "a").forEach(open::add);
+        time.advance(60_000);
+
+        assertThat(rounds).containsExactly("a", "b", "a");
+        assertThat(time.timers()).isZero();
+    }
+}
