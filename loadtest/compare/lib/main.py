@@ -11,10 +11,13 @@ import sys
 import types
 from pathlib import Path
 
+import builds
 import features
 import growth
+import lists
 import overload
 import rate
+import sessions
 import sizes
 import slow_replica
 import soak
@@ -35,6 +38,9 @@ MODES = {
     "soak": soak,
     "turns": turns,
     "features": features,
+    "lists": lists,
+    "sessions": sessions,
+    "builds": builds,
 }
 QUICK = {
     "settle": 1,
@@ -43,6 +49,7 @@ QUICK = {
     "rounds": 1,
     "growth_keys": [20_000, 100_000, 300_000],
     "soak_seconds": 10,
+    "minutes": 1,
 }
 
 
@@ -59,6 +66,10 @@ def jar_file(text):
     if not path.is_file():
         raise argparse.ArgumentTypeError(f"there is no {text}")
     return path.resolve()
+
+
+def jar_files(text):
+    return [jar_file(part) for part in text.split(",")]
 
 
 def positive(text):
@@ -99,7 +110,7 @@ def parser():
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
-    add("--starts", type=positive, metavar="N", help="of both stores, in turns: no JVM compiles as the one before (default: 1)")
+    add("--starts", type=positive, metavar="N", help="of turns and builds: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--overload-connections", type=positives, metavar="N,N", help="(default: 256,512,1024,2048,4096)")
@@ -110,7 +121,8 @@ def parser():
         help="few, restarted with, many (default: 100000,1000000,5000000)",
     )
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
-    add("--baseline", type=jar_file, metavar="JAR", help="another build of Kvorum, which turns measures beside this one instead of other stores")
+    add("--minutes", type=positive, metavar="N", help="of sessions (default: 12)")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds (default: the same jar)")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
@@ -118,7 +130,6 @@ def parser():
     add("--jar", type=Path, help=argparse.SUPPRESS)
     add("--classes", type=Path, help=argparse.SUPPRESS)
     add("--archive", type=Path, help=argparse.SUPPRESS)
-    add("--baseline-archive", type=Path, help=argparse.SUPPRESS)
     add("--etcd", type=Path, help=argparse.SUPPRESS)
     add("--print-needs", action="store_true", help=argparse.SUPPRESS)
     return root
@@ -137,6 +148,7 @@ DEFAULTS = {
     "overload_connections": [256, 512, 1024, 2048, 4096],
     "growth_keys": [100_000, 1_000_000, 5_000_000],
     "soak_seconds": 60,
+    "minutes": 12,
     "baseline": None,
     "java_opts": None,
     "out": ROOT / "target" / "compare",
@@ -162,17 +174,15 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode != "turns":
-        root.error(f"only turns measures beside a --baseline, found {options.mode}")
+    if options.baseline is not None and options.mode != "builds":
+        root.error(f"only builds measures beside a --baseline, found {options.mode}")
     if options.mode == "turns" and not turns.pairs_of(options):
         root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
     return options
 
 
 def needs(options):
-    """What the shell script has to build besides Kvorum, a line each: `etcd`, and the path of another jar."""
-    if options.baseline is not None:
-        return [str(options.baseline)]
+    """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
     return ["etcd"] if chosen and options.mode in ("compare", "rate", "turns", "features", "all") else []
 
@@ -206,9 +216,9 @@ class Context:
             self.stage.clear()
 
     @contextlib.contextmanager
-    def started_together(self, kinds):
+    def started_together(self, kinds, **how):
         """Several subjects at once; they must not share the names of their directories."""
-        with self.started(kinds[0]) as first:
+        with self.started(kinds[0], **how) as first:
             subjects = [first]
             for kind in kinds[1:]:
                 progress(f"starting {kind.name}")
@@ -234,7 +244,7 @@ class Context:
 
 def told(options):
     """The options as they go into the results."""
-    hidden = ("print_needs", "classes", "archive", "baseline_archive", "etcd", "mode")
+    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "mode")
     return {
         name: value if isinstance(value, (int, str, list)) or value is None else str(value)
         for name, value in vars(options).items()

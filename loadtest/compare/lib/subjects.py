@@ -209,10 +209,11 @@ class Etcd3(Etcd):
 
 class Kvorum(Subject):
     """`settings` go on each node's command line after everything else; with a `prefix` for its directories it can stand
-    beside another one, whose nodes have the same ids."""
+    beside another one, whose nodes have the same ids. A `jar` is run instead of the one that is measured."""
 
     settings = ()
     prefix = ""
+    jar = None
 
     def start(self):
         self.ports = free_ports(self.nodes)
@@ -224,7 +225,7 @@ class Kvorum(Subject):
 
     def build(self):
         """The jar, and the archive of its classes if there is one."""
-        return self.options.jar, self.options.archive
+        return (self.options.jar, self.options.archive) if self.jar is None else (self.jar, None)
 
     def node(self, index):
         return f"node{index + 1}"
@@ -239,7 +240,7 @@ class Kvorum(Subject):
         directory = self.stage.root / self.directory(index)
         jar, archive = self.build()
         command = java(self.options)
-        if archive.exists():
+        if archive is not None and archive.exists():
             command += [f"-XX:SharedArchiveFile={archive}"]
         command += ["-jar", jar, "server", "--id", self.node(index)]
         command += ["--addr", f"127.0.0.1:{self.ports[index]}", "--data-dir", directory, "--set", "wal.fsync=always"]
@@ -281,25 +282,6 @@ class Kvorum3(Kvorum):
     name = "kvorum-3"
     title = "Kvorum, 3 nodes"
     nodes = 3
-
-
-class Baseline(Kvorum):
-    """Another build of Kvorum, to stand beside the one that is measured."""
-
-    prefix = "baseline-"
-
-    def build(self):
-        return self.options.baseline, self.options.baseline_archive
-
-
-class Baseline1(Baseline, Kvorum1):
-    name = "baseline-1"
-    title = "Baseline, 1 node"
-
-
-class Baseline3(Baseline, Kvorum3):
-    name = "baseline-3"
-    title = "Baseline, 3 nodes"
 
 
 ALL = {subject.name: subject for subject in (Bare, Redis, Etcd1, Etcd3, Kvorum1, Kvorum3)}

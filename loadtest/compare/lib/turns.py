@@ -1,21 +1,18 @@
-"""Kvorum and another store, or another build, up at once and measured in turns: ratios that a changing machine cannot bend."""
+"""Kvorum and another store up at once and measured in turns: ratios that a changing machine cannot bend."""
 
 import statistics
 
 from fill import fill
 from measure import load_of, measure_once, median, settle
 from report import progress, table
-from subjects import Baseline1, Baseline3, Etcd3, Kvorum1, Kvorum3, Redis
+from subjects import Etcd3, Kvorum1, Kvorum3, Redis
 
 PAIRS = ((Kvorum3, Etcd3), (Kvorum1, Redis))
-BUILDS = ((Kvorum3, Baseline3), (Kvorum1, Baseline1))
 OPS = ("PUT", "GET")
 
 
 def pairs_of(options):
-    """The pairs whose stores are among the subjects; a baseline goes with its Kvorum."""
-    if options.baseline:
-        return [kinds for kinds in BUILDS if kinds[0].name in options.subjects]
+    """The pairs whose stores are among the subjects."""
     return [kinds for kinds in PAIRS if all(kind.name in options.subjects for kind in kinds)]
 
 

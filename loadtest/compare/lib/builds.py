@@ -1,0 +1,147 @@
+"""The processor time of a PUT and a GET beside that of other builds of Kvorum, to a percent or two.
+
+A shared machine changes its speed from one second to the next by more than the difference that is looked for. So all builds are
+loaded at once, and their servers take turns on one core, a few milliseconds each.
+"""
+
+import contextlib
+import os
+import statistics
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from fill import fill
+from generators import wrk_command, wrk_result
+from machine import Failure, ended, start_client
+from measure import load_of
+from report import progress, table
+from subjects import Kvorum1, Kvorum3
+
+CONNECTIONS = 64
+OPS = ("PUT", "GET")
+# A snapshot would fall into the round of one build and not of the other.
+SETTINGS = ["snapshot.intervalSeconds=86400"]
+# The JVMs have settled when their compilers take less than this share of their time.
+COMPILING = 0.05
+MOST_WARMUPS = 200
+NICE = 6
+
+
+def run(context: Any) -> None:
+    options = context.options
+    jars = [options.jar, *(options.baseline or [options.jar])]
+    cells: list[dict[str, Any]] = []
+    for kind in (kind for kind in (Kvorum1, Kvorum3) if kind.name in options.subjects):
+        starts = [one_start(context, kind, jars, number) for number in range(options.starts)]
+        cells += [{"subject": kind.name, "op": op, "cpu_us": [each for start in starts for each in start[op]]} for op in OPS]
+        context.save({"jars": [str(jar) for jar in jars], "cells": cells})
+    show(cells, jars)
+
+
+def one_start(context: Any, kind: type, jars: list[Path], number: int) -> dict[str, list[list[float]]]:
+    """For each operation and round the microseconds of a request, in the order of the jars."""
+    options = context.options
+    # The builds take turns in being the first to start.
+    order = [(number + i) % len(jars) for i in range(len(jars))]
+    kinds = [type(kind.__name__, (kind,), {"jar": jars[i], "prefix": f"build{i}-", "settings": SETTINGS}) for i in order]
+    measured: dict[str, list[list[float]]] = {op: [] for op in OPS}
+    with context.started_together(kinds) as subjects:
+        for subject in subjects:
+            fill(subject, options.keys, options.value_bytes, 256)
+        settle(subjects, options)
+        with on_one_core(subjects):
+            for op in OPS * options.rounds:
+                found = costs(subjects, load_of(options, op, CONNECTIONS), options.seconds)
+                measured[op].append([found[order.index(i)] for i in range(len(jars))])
+                progress(f"{subjects[0].name}, start {number + 1}, {op}: " + ", ".join(f"{us:.2f} µs" for us in measured[op][-1]))
+    return measured
+
+
+def settle(subjects: list[Any], options: Any) -> None:
+    """Until its compilers rest, a JVM differs from its twin by a third. They get the processors first, which shortens that."""
+    for subject in subjects:
+        for thread in threads(subject):
+            with contextlib.suppress(OSError):
+                if not is_compiler(thread):
+                    os.setpriority(os.PRIO_PROCESS, int(thread.name), NICE)
+    for _ in range(1 if options.quick else MOST_WARMUPS):
+        before = [(compiling_seconds(subject), all_seconds(subject)) for subject in subjects]
+        for op in OPS:
+            load_all(subjects, load_of(options, op, CONNECTIONS), options.warmup)
+        share = max(
+            (compiling_seconds(subject) - compiled) / (all_seconds(subject) - used)
+            for subject, (compiled, used) in zip(subjects, before, strict=True)
+        )
+        progress(f"compilers take up to {share:.0%}")
+        if share < COMPILING:
+            return
+
+
+@contextlib.contextmanager
+def on_one_core(subjects: list[Any]) -> Iterator[None]:
+    """The load generators get the other cores, if there are any."""
+    cores = os.sched_getaffinity(0)
+    for subject in subjects:
+        for thread in threads(subject):
+            with contextlib.suppress(OSError):
+                os.sched_setaffinity(int(thread.name), {max(cores)})
+    os.sched_setaffinity(0, cores - {max(cores)} or cores)
+    try:
+        yield
+    finally:
+        os.sched_setaffinity(0, cores)
+
+
+def load_all(subjects: list[Any], load: Any, seconds: int) -> list[dict[str, Any]]:
+    with contextlib.ExitStack() as running:
+        commands = [wrk_command(subject, load, seconds, 1) for subject in subjects]
+        clients = [running.enter_context(ended(start_client(command, stdout=subprocess.PIPE))) for command in commands]
+        return [wrk_result(client.communicate(timeout=seconds + 60)[0], load) for client in clients]
+
+
+def costs(subjects: list[Any], load: Any, seconds: int) -> list[float]:
+    """Microseconds of all servers of each for a request, without the compilers, whose work ends and is no request's."""
+    before = [all_seconds(subject) - compiling_seconds(subject) for subject in subjects]
+    found = []
+    for subject, result, began in zip(subjects, load_all(subjects, load, seconds), before, strict=True):
+        if result["failed"] > 0 or result["requests"] == 0:
+            raise Failure(f"{subject.jar}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
+        found.append(1e6 * (all_seconds(subject) - compiling_seconds(subject) - began) / result["requests"])
+    return found
+
+
+def threads(subject: Any) -> list[Path]:
+    return [thread for server in subject.servers for thread in Path(f"/proc/{server.pid}/task").iterdir()]
+
+
+def is_compiler(thread: Path) -> bool:
+    return "CompilerThre" in (thread / "comm").read_text()
+
+
+def all_seconds(subject: Any) -> float:
+    """By the clock that Linux keeps of each process: the ticks in /proc are a percent of a round each."""
+    return sum(time.clock_gettime(~server.pid << 3 | 2) for server in subject.servers)
+
+
+def compiling_seconds(subject: Any) -> float:
+    nanos = 0
+    for thread in threads(subject):
+        with contextlib.suppress(OSError):
+            if is_compiler(thread):
+                nanos += int((thread / "schedstat").read_text().split()[0])
+    return nanos / 1e9
+
+
+def show(cells: list[dict[str, Any]], jars: list[Path]) -> None:
+    rows = []
+    for cell in cells:
+        for i, jar in enumerate(jars[1:], start=1):
+            ratios = [each[0] / each[i] for each in cell["cpu_us"]]
+            medians = [statistics.median(each[build] for each in cell["cpu_us"]) for build in (0, i)]
+            spread = [f"{ratio:.3f}" for ratio in (statistics.median(ratios), min(ratios), max(ratios))]
+            rows.append([f"{cell['subject']} beside {jar.name}", cell["op"], *medians, *spread])
+    headers = ["builds", "op", "µs", "other's", "ratio", "lowest", "highest"]
+    table("Processor time of all servers for a request: medians of the rounds", headers, rows)
