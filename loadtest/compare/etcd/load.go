@@ -19,6 +19,8 @@ type load struct {
 	space
 	clients, keys, puts, page, rate int
 	seed                            uint64
+	// Keys created so far; nil unless the clients create keys.
+	created *atomic.Int64
 }
 
 // What one client saw.
@@ -70,6 +72,8 @@ func (l load) ask(ctx context.Context, store member, random *rand.Rand, due *pac
 		var err error
 		began := time.Now()
 		switch {
+		case l.created != nil:
+			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value)
 		case l.page > 0:
 			err = store.list(ctx, key, l.page)
 		case put:

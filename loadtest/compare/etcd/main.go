@@ -1,6 +1,6 @@
 // Load for etcd over gRPC, as wrk is for HTTP: so many clients, each of which has one request under way.
 //
-//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-rate N | -page N]
+//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-rate N | -page N | -create]
 //	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -from N -to N
 //
 // The first asks for random keys, or for pages of so many keys from random ones on, and prints the line of JSON that wrk/requests.lua
@@ -15,6 +15,7 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,6 +31,7 @@ func main() {
 	keys := flag.Int("keys", 1, "how many there are")
 	puts := flag.Int("puts", 0, "percentage of PUTs among the requests")
 	page := flag.Int("page", 0, "keys of a page, for lists instead of single keys")
+	create := flag.Bool("create", false, "transactions that each put a new key if it is absent")
 	seed := flag.Uint64("seed", 1, "of the order of the keys")
 	seconds := flag.Int("seconds", 10, "how long to ask")
 	rate := flag.Int("rate", 0, "requests a second of all clients together (default: as many as are answered)")
@@ -50,6 +52,9 @@ func main() {
 		return
 	}
 	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, page: *page, seed: *seed, rate: *rate}
+	if *create {
+		asked.created = new(atomic.Int64)
+	}
 	if err := json.NewEncoder(os.Stdout).Encode(asked.run(members, time.Duration(*seconds)*time.Second)); err != nil {
 		log.Fatal(err)
 	}

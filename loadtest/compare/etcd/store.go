@@ -13,6 +13,7 @@ import (
 )
 
 var errMissing = errors.New("the key does not exist")
+var errPresent = errors.New("the key exists")
 
 // The keys that are asked for, and what each holds.
 type space struct {
@@ -45,6 +46,17 @@ func connect(address string, connections int) ([]member, error) {
 
 func (m member) put(ctx context.Context, key, value []byte) error {
 	_, err := m.kv.Put(ctx, &etcdserverpb.PutRequest{Key: key, Value: value})
+	return err
+}
+
+// Puts the key if it is absent.
+func (m member) create(ctx context.Context, key, value []byte) error {
+	absent := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_CREATE, TargetUnion: &etcdserverpb.Compare_CreateRevision{}}
+	put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: value}}}
+	answer, err := m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{absent}, Success: []*etcdserverpb.RequestOp{put}})
+	if err == nil && !answer.Succeeded {
+		return errPresent
+	}
 	return err
 }
 

@@ -1,6 +1,7 @@
 """The load generators: wrk for HTTP, redis-benchmark for Redis, one of our own for etcd's gRPC."""
 
 import dataclasses
+import itertools
 import json
 import re
 from pathlib import Path
@@ -10,12 +11,14 @@ from machine import Failure, run_client
 WRK = Path(__file__).resolve().parent.parent / "wrk"
 # A request that takes longer counts as failed.
 TIMEOUT_SECONDS = 10
-PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "EXPIRE": 100, "BATCH": 100}
+PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "EXPIRE": 100, "BATCH": 100, "CREATE": 100}
 # Keys of a page, writes of a batch, and how long values last that expire.
 PAGE_KEYS = 1000
 BATCH_KEYS = 100
 TTL_SECONDS = 60
-WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"]}
+WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
+# Each run that creates keys needs names that no other had.
+RUNS = itertools.count()
 # gRPC sends the requests of many clients over one connection. With more than two of them etcd answers fewer.
 ETCD_CONNECTIONS = 2
 
@@ -77,6 +80,8 @@ def etcd_command(subject, clients, value_bytes, prefix):
 def etcd_load(subject, load, seconds, seed):
     command = etcd_command(subject, load.connections, load.value_bytes, load.prefix)
     command += ["-keys", load.keys, "-puts", PUTS[load.op], "-seed", seed, "-seconds", seconds]
+    if load.op == "CREATE":
+        command.append("-create")
     if load.op == "LIST":
         command += ["-page", PAGE_KEYS]
     if load.rate is not None:
@@ -86,6 +91,8 @@ def etcd_load(subject, load, seconds, seed):
 
 def timed(subject, load, seconds, seed):
     """A load of so many seconds, from the generator that speaks the store's protocol."""
+    if load.op == "CREATE":
+        load = dataclasses.replace(load, prefix=f"new{next(RUNS)}-")
     return (etcd_load if subject.load == "etcd" else wrk)(subject, load, seconds, seed)
 
 

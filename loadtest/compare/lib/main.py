@@ -12,6 +12,7 @@ import types
 from pathlib import Path
 
 import builds
+import conditional
 import features
 import growth
 import lists
@@ -38,6 +39,7 @@ MODES = {
     "soak": soak,
     "turns": turns,
     "features": features,
+    "conditional": conditional,
     "lists": lists,
     "sessions": sessions,
     "builds": builds,
@@ -184,7 +186,8 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    return ["etcd"] if chosen and options.mode in ("compare", "rate", "turns", "features", "all") else []
+    asked = chosen and options.mode in ("compare", "rate", "turns", "features")
+    return ["etcd"] if asked or options.mode in ("conditional", "all") else []
 
 
 class Context:

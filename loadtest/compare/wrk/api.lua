@@ -36,6 +36,9 @@ function api.requests(given)
   local body = '{"value":"' .. string.rep('x', tonumber(given.bytes)) .. '"}'
   local put_line, put_rest = head('PUT', '/kv/', query, #body)
   local get_line, get_rest = head('GET', '/kv/', query)
+  if given.create then
+    put_rest = put_rest:sub(1, -3) .. 'If-None-Match: *\r\n\r\n'
+  end
   put_rest = put_rest .. body
   return function(number)
     return put_line .. name(prefix, number) .. put_rest

@@ -1,9 +1,10 @@
 -- The load of one cell: PUT, GET or both on random keys. Prints one line of JSON for the script that started wrk.
 --
---   wrk -t1 ... -s requests.lua URL -- keys=N bytes=N puts=0..100 seed=N prefix=TEXT [query=TEXT | page=N | batch=N] [rate=N | patient=1]
+--   wrk -t1 ... -s requests.lua URL -- keys=N bytes=N puts=0..100 seed=N prefix=TEXT [query=TEXT | page=N | batch=N | create=1] [rate=N | patient=1]
 --
 -- puts is the percentage of PUTs among the requests. With a page the others are lists of so many keys, and with a batch the PUTs
--- write so many. With a rate there are so many requests a second, as long as there is a
+-- write so many. With create each PUT is of a new key, on the condition that it is absent.
+-- With a rate there are so many requests a second, as long as there is a
 -- connection that waits for no answer; without one each connection asks again as soon as it is answered, or, when they are patient
 -- and it was refused, after the time that Retry-After names.
 
@@ -17,7 +18,7 @@ ffi.cdef[[
 ]]
 local MONOTONIC = 1
 
-local put, get, keys, puts
+local put, get, keys, puts, create
 local threads = {}
 
 -- Global, for done() reads it from the thread's own world.
@@ -32,6 +33,7 @@ function init(args)
   put, get = api.requests(given)
   get = given.page and api.pages(given) or get
   put = given.batch and api.batches(given) or put
+  create = given.create
   keys = tonumber(given.keys)
   puts = tonumber(given.puts)
   math.randomseed(tonumber(given.seed))
@@ -72,7 +74,7 @@ end
 
 function request()
   sent = sent + 1
-  local key = math.random(keys)
+  local key = create and sent or math.random(keys)
   if puts == 100 or (puts > 0 and math.random(100) <= puts) then
     return put(key)
   end
