@@ -1,5 +1,6 @@
 package io.kvorum.fuzz;
 
+import io.vertx.core.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -151,7 +152,7 @@ class ForwardFuzzTest {
         private static boolean hasZero(byte[] body) {
             return SlowJson.members(new String(body, UTF_8)).stream()
                     .noneMatch(member ->
-                            member.name().equals("\"w\"") && member.value().equals("-0"));
+                            "w".equals(Json.decodeValue(member.name())) && member.value().equals("-0"));
         }
 
         @Override
