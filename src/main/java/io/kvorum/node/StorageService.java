@@ -112,7 +112,7 @@ public final class StorageService {
                 .on(StorageMessages.Write.class, this::write)
                 .on(StorageMessages.ChangeEnd.class, this::changeEnd)
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
-                .on(StorageMessages.TakeSteps.class, votes::take)
+                .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))

@@ -1,6 +1,6 @@
 package io.kvorum.node;
 
-import io.kvorum.bus.StorageMessages;
+
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -24,14 +24,14 @@ final class StoredVotes {
         this.clock = clock;
     }
 
-    Future<List<Vote>> take(StorageMessages.TakeSteps asked) {
-        List<PendingVote> pending = new ArrayList<>(asked.steps().size());
+    Future<List<Vote>> take(List<Step> steps, long maxBytes) {
+        List<PendingVote> pending = new ArrayList<>(steps.size());
         long bytes = 0;
         long last = 0;
-        for (Step step : asked.steps()) {
-            PendingVote one = take(step, bytes < asked.maxBytes());
+        for (Step step : steps) {
+            PendingVote one = take(step, bytes < maxBytes);
             Record held = one.vote().held();
-            bytes += held == null || asked.steps().size() == 1 ? 0 : held.line().length;
+            bytes += held == null || steps.size() == 1 ? 0 : held.line().length;
             last = Math.max(last, one.sequence());
             pending.add(one);
         }

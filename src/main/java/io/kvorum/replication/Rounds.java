@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import java.util.concurrent.TimeUnit;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -19,6 +20,8 @@ import java.util.function.Function;
 
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
 final class Rounds {
+    private static final int WAY_BACK_SHARE = 8;
+
     private final RoundCoordination.Shared shared;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -61,7 +64,7 @@ final class Rounds {
     }
 
     private Future<WriteAnswer> write(WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
-        return new RoundCoordination(request.key(), proposal, w, request.deadlineNanos(), shared)
+        return new RoundCoordination(request.key(), proposal, w, deadlineOf(request), shared)
                 .run(above, !proposal.changes(own.last()))
                 .map(decided -> {
                     Versioned state = decided.versioned();
@@ -72,6 +75,12 @@ final class Rounds {
                     }
                     return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
                 });
+    }
+
+    /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
+    private long deadlineOf(WriteRequest request) {
+        long wayBack = request.forwarded() ? ports.millisUntil(request.deadlineNanos()) / WAY_BACK_SHARE : 0;
+        return request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(wayBack);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.kvorum.version;
 
+import java.nio.charset.StandardCharsets;
 /**
  * What may stand beside a value or beside a key, one row for each thing that this build knows. A new one needs its row here, and
  * those who write and ask for it: all forms of a record carry {@link Attributes} that they do not know.
@@ -27,16 +28,26 @@ public enum Attribute {
     ROUND("round", Level.CONDITIONAL_WRITES);
 
     private final String field;
+    
+    @SuppressWarnings("ImmutableEnumChecker") // never modified
+    private final byte[] fieldBytes;
+
     private final Level since;
 
     Attribute(String field, Level since) {
         this.field = field;
+        this.fieldBytes = field.getBytes(StandardCharsets.US_ASCII);
         this.since = since;
     }
 
     /** The name of its field in a record's line. */
     public String field() {
         return field;
+    }
+
+    /** The same as it is looked for among bytes; shared, never to be modified. */
+    byte[] fieldBytes() {
+        return fieldBytes;
     }
 
     /** The level that a cluster must have reached before this is written. */

@@ -25,20 +25,17 @@ public final class Attributes {
     public static final Attributes NONE = new Attributes(new byte[0]);
 
     private static final Attribute[] KNOWN = Attribute.values();
-    private static final byte[][] KNOWN_NAMES = Arrays.stream(KNOWN)
-            .map(known -> known.field().getBytes(StandardCharsets.US_ASCII))
-            .toArray(byte[][]::new);
 
     private static final int LONGEST_NAME = 32;
     private static final int LONGEST_NUMBER = 18;
-    private static final byte[] END_CHANGES = Attribute.END_CHANGES.field().getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] EXPIRES = Attribute.EXPIRES.field().getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] JSON = Attribute.JSON.field().getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] END_CHANGES = Attribute.END_CHANGES.fieldBytes();
+    private static final byte[] EXPIRES = Attribute.EXPIRES.fieldBytes();
+    private static final byte[] JSON = Attribute.JSON.fieldBytes();
     private static final Attributes DOCUMENT = of(Map.of(Attribute.JSON.field(), "true"));
-    private static final byte[] NEEDED_UNTIL = Attribute.NEEDED_UNTIL.field().getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NEEDED_UNTIL = Attribute.NEEDED_UNTIL.fieldBytes();
 
-    private static final byte[] PROMISED = Attribute.PROMISED.field().getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] ROUND = Attribute.ROUND.field().getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PROMISED = Attribute.PROMISED.fieldBytes();
+    private static final byte[] ROUND = Attribute.ROUND.fieldBytes();
 
     private final byte[] fields;
 
@@ -225,7 +222,7 @@ public final class Attributes {
 
     /** These without this one. */
     public Attributes without(Attribute attribute) {
-        if (textOf(KNOWN_NAMES[attribute.ordinal()], fields, 0, fields.length) < 0) {
+        if (textOf(attribute.fieldBytes(), fields, 0, fields.length) < 0) {
             return this;
         }
         SortedMap<String, String> texts = texts();
@@ -234,7 +231,7 @@ public final class Attributes {
     }
 
     private boolean isOnly(Attribute attribute) {
-        byte[] name = KNOWN_NAMES[attribute.ordinal()];
+        byte[] name = attribute.fieldBytes();
         int text = textOf(name, fields, 0, fields.length);
         return text == name.length + ",\"\":\"".length() && ByteScan.plainEnd(fields, text, fields.length) == fields.length - 1;
     }
@@ -305,7 +302,7 @@ public final class Attributes {
         // Asked of every record that comes from another node.
         Level level = Level.ATTRIBUTES;
         for (int i = 0; i < KNOWN.length; i++) {
-            if (KNOWN[i].since().compareTo(level) > 0 && textOf(KNOWN_NAMES[i], fields, 0, fields.length) >= 0) {
+            if (KNOWN[i].since().compareTo(level) > 0 && textOf(KNOWN[i].fieldBytes(), fields, 0, fields.length) >= 0) {
                 level = KNOWN[i].since();
             }
         }

@@ -30,7 +30,7 @@ public final class OpenPromises {
     /** A replica refused a copy of this key. */
     public void add(String key) {
         if (keys.size() < MOST_KEYS && keys.add(key) && keys.size() == 1) {
-            scheduler.soon(this::next);
+            scheduler.after(0, this::next);
         }
     }
 
@@ -50,7 +50,7 @@ public final class OpenPromises {
                 keys.add(key);
                 scheduler.after(RETRY_MILLIS, this::next);
             } else if (!keys.isEmpty()) {
-                scheduler.soon(this::next);
+                scheduler.after(0, this::next);
             }
         });
     }
