@@ -80,12 +80,15 @@ final class Batches {
             next++;
         }
         int rest = next;
-        return part.isEmpty() ? Future.succeededFuture() : send(part).compose(goOn -> goOn ? from(rest) : leave(rest));
+        return part.isEmpty() ? Future.succeededFuture() : send(part).compose(goOn -> goOn ? from(rest) : leave(first));
     }
 
     /** Whoever could not be reached a moment ago would keep each further part waiting for its whole deadline. */
-    private Future<Void> leave(int rest) {
-        for (int i = rest; i < outcomes.length; i++) {
+    private Future<Void> leave(int first) {
+        for (int i = first; i < outcomes.length; i++) {
+            if (outcomes[i] != null) {
+                continue;
+            }
             String key = requests.get(i).key();
             KvClientException refusal = requests.get(i).refusal();
             outcomes[i] = BatchOutcome.failed(
