@@ -79,7 +79,7 @@ final class VoterFile {
         return change(now -> now.with(now.franchise().learn(lists, placement, entropy)));
     }
 
-    /** @return the state after the step, once that is on disk */
+    /** Yields the state after the step, once that is on disk. */
     Future<VoterState> change(UnaryOperator<VoterState> step) {
         Change change = new Change(step, Promise.promise());
         waiting.add(change);
