@@ -248,7 +248,7 @@ class MemberSchedulesTest {
         assertThat(script.node(4).process().topology().memberIds()).containsExactly("node3", "node4", "node6");
         assertThat(script.create(5, KEY, "first")).isEqualTo("created");
         for (int at : List.of(3, 4, 6)) {
-            assertThat(script.create(at, KEY, "second")).isNotEqualTo("created");
+            assertThat(script.create(at, KEY, "second")).startsWith(REFUSED);
             assertThat(script.read(at, KEY)).contains(REFUSED, "needs 2 of the voters");
         }
     }
