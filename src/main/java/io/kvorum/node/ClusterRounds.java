@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.config.KvorumConfig;
@@ -23,15 +24,17 @@ final class ClusterRounds implements RoundPorts {
     private final String self;
     private final Voters voters;
     private final OwnStorage storage;
+    private final KeyQueues queues;
     private final OwnVotes own;
     private final PeerReplicas peers;
     private final Backoff pauses;
 
-    ClusterRounds(KvorumConfig config, Voters voters, OwnStorage storage, PeerReplicas peers, Entropy entropy) {
+    ClusterRounds(KvorumConfig config, Voters voters, KeyQueues queues, OwnStorage storage, PeerReplicas peers, Entropy entropy) {
         this.self = config.node().id();
         this.voters = voters;
         this.storage = storage;
-        this.own = new OwnVotes(voters, steps -> storage.take(steps, config.limits().batchBytes()));
+        this.queues = queues;
+        this.own = new OwnVotes(voters, queues, steps -> storage.take(steps, config.limits().batchBytes()));
         this.peers = peers;
         this.pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, entropy);
     }
@@ -59,6 +62,11 @@ final class ClusterRounds implements RoundPorts {
     @Override
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
         return peers.forwardRead(node, key, deadlineNanos);
+    }
+
+    @Override
+    public KeyQueues queues() {
+        return queues;
     }
 
     @Override

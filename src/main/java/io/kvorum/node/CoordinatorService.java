@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
@@ -137,7 +138,7 @@ public final class CoordinatorService {
         ReplicationPorts replication = replicationPorts();
         voters = new ClusterVoters(voterHost(), starting, storage, peers);
         voteGate = new VoteGate(voters(), membership::ring, view.readGate());
-        rounds = rounds(voteGate);
+        rounds = rounds(voteGate, new KeyQueues(replication));
         antiEntropy = new AntiEntropy(settings, replication, storage::walk, membership::ring);
         cleanup = new Cleanup(settings, replication, storage::walk, this::giveAway, membership::ring);
         purge = new TombstonePurge(settings, replication, storage::tombstones, this::purge, membership::ring);
@@ -196,8 +197,8 @@ public final class CoordinatorService {
                 listeners.replication());
     }
 
-    private ClusterRounds rounds(Voters voters) {
-        return new ClusterRounds(config, voters, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
+    private ClusterRounds rounds(Voters voters, KeyQueues queues) {
+        return new ClusterRounds(config, voters, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
     }
 
     private Future<?> rewrite(String key) {

@@ -28,7 +28,7 @@ import java.util.Map;
  * Steps of rounds and the votes on them, on the wire. Each has two lines: a head, and a record or {@code null}.
  *
  * <pre>{"list":"…","key":"hello"}                                   looks
- * {"list":"…","key":"hello","promise":"1763846033123.00000"}   reserves
+ * {"list":"…","key":"hello","promise":"1763846033123.00000"}   reserves; "turn":"borrow" asks for the key's turn too
  * {"list":"…"}                                                 writes the record
  *
  * {"clock":"1763846033124"}                yes, with the record that the node held
@@ -36,7 +36,7 @@ import java.util.Map;
  * {"ok":false,"code":"…","detail":"…"}     the node cannot vote</pre>
  */
 public final class VoteCodec {
-    private static final int HEAD_WITHOUT_KEY = 128;
+    private static final int HEAD_WITHOUT_KEY = 160;
     /** Bytes of a character that JSON escapes. */
     private static final int ESCAPED = 6;
 
@@ -44,7 +44,7 @@ public final class VoteCodec {
 
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final JsonShape STEP = new JsonShape(
-            "The step", "{\"list\": \"…\", \"key\": \"…\"}", Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT));
+            "The step", "{\"list\": \"…\", \"key\": \"…\"}", Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT, "turn", Kind.TEXT));
     private static final JsonShape VOTE = new JsonShape("The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "later", Kind.TEXT));
 
     private VoteCodec() {}
@@ -58,7 +58,7 @@ public final class VoteCodec {
     public static Buffer encodeRequest(List<Step> steps) {
         ByteArrayOutputStream body = new ByteArrayOutputStream(2 * HEAD_WITHOUT_KEY * steps.size());
         for (Step step : steps) {
-            add(body, "{\"list\":\"" + step.list());
+            add(body, "{\"list\":\"" + step.list() + (step.borrowsTurn() ? "\",\"turn\":\"borrow" : ""));
             if (step.record() == null) {
                 add(body, "\",\"key\":\"");
                 body.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(step.key()));
@@ -83,7 +83,8 @@ public final class VoteCodec {
                 require(middle < body.length, "its second line is missing");
                 int end = ByteScan.indexOf(body, middle + 1, body.length, (byte) '\n');
                 JsonFields head = STEP.read(Arrays.copyOfRange(body, from, middle));
-                steps.add(step(head, record(Arrays.copyOfRange(body, middle + 1, end)), rules));
+                Step step = step(head, record(Arrays.copyOfRange(body, middle + 1, end)), rules);
+                steps.add(head.has("turn") ? step.borrowingTurn() : step);
                 from = end + 1;
             }
             return steps;

@@ -9,21 +9,27 @@ import io.kvorum.version.Record;
  * @param list the voter list that the round goes by
  * @param promise what the replica is to promise; null unless the step reserves
  * @param record what the replica is to hold; null unless the step writes
+ * @param borrowsTurn whether the key's rounds queue at this replica, which is to let them wait for the sender's round
  */
-public record Step(String list, String key, HybridTimestamp promise, Record record) {
+public record Step(String list, String key, HybridTimestamp promise, Record record, boolean borrowsTurn) {
     /** Asks what the replica holds, and changes nothing. */
     public static Step look(String list, String key) {
-        return new Step(list, key, null, null);
+        return new Step(list, key, null, null, false);
     }
 
     /** Asks the replica to take nothing older than the round, and what it holds. */
     public static Step reserve(String list, String key, HybridTimestamp round) {
-        return new Step(list, key, round, null);
+        return new Step(list, key, round, null, false);
     }
 
     /** Asks the replica to hold what the round has decided. */
     public static Step write(String list, Record record) {
-        return new Step(list, record.key(), null, record);
+        return new Step(list, record.key(), null, record, false);
+    }
+
+    /** The same for the replica at which the key's rounds queue. */
+    public Step borrowingTurn() {
+        return new Step(list, key, promise, record, true);
     }
 
     public boolean isLook() {

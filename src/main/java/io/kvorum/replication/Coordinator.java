@@ -143,6 +143,18 @@ public final class Coordinator {
         if (request.forwarded() || home.equals(settings.self())) {
             return rounds.write(request, required);
         }
+        if (!replicas.contains(settings.self())) {
+            return forwardHome(request, home, required);
+        }
+        // The home may have failed meanwhile.
+        return rounds.writeInBorrowedTurn(request, required, home)
+                .compose(written -> written != null ? Future.succeededFuture(written) : forwardHome(request, home(replicas), required));
+    }
+
+    private Future<WriteAnswer> forwardHome(WriteRequest request, String home, int required) {
+        if (home.equals(settings.self())) {
+            return rounds.write(request, required);
+        }
         ports.listener().forwarded(home);
         return ports.replicas().forward(home, request).recover(failure ->
                 ReplicaFailures.isForAnother(failure) && !ReplicaFailures.is(failure, FailureCode.OVERLOADED) && ports.millisUntil(request.deadlineNanos()) >= LEAST_MILLIS

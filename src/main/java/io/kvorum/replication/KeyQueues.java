@@ -12,18 +12,39 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /** Lets the requests of one key take turns, because rounds that cross refuse each other. Used on the coordinator's loop. */
-final class KeyQueues {
+public final class KeyQueues {
     private final ReplicationPorts ports;
     /** Who waits, for each key of which a request has its turn. */
     private final Map<String, Queue<Promise<Void>>> waiting = new HashMap<>();
 
-    KeyQueues(ReplicationPorts ports) {
+    /** The keys whose turn another node has, and what ends that if its round never writes. */
+    private final Map<String, Scheduler.Cancellable> lent = new HashMap<>();
+
+    public KeyQueues(ReplicationPorts ports) {
         this.ports = ports;
     }
 
     /** Does the work when the key's earlier requests have ended; fails with OVERLOADED when that leaves too little time. */
     <T> Future<T> inTurn(String key, long deadlineNanos, Supplier<Future<T>> work) {
         return turn(key, deadlineNanos).compose(come -> Coordinator.guarded(work).onComplete(ended -> leave(key)));
+    }
+
+    /** Gives another node the key's turn for so long at the most, unless somebody has it; says whether it did. */
+    boolean lend(String key, long millis) {
+        boolean free = waiting.putIfAbsent(key, new ArrayDeque<>(0)) == null;
+        if (free) {
+            lent.put(key, ports.scheduler().after(millis, () -> takeBack(key)));
+        }
+        return free;
+    }
+
+    /** Ends the turn that another node has, if one has. */
+    void takeBack(String key) {
+        Scheduler.Cancellable end = lent.remove(key);
+        if (end != null) {
+            end.cancel();
+            leave(key);
+        }
     }
 
     private Future<Void> turn(String key, long deadlineNanos) {

@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import java.util.Comparator;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -38,6 +39,9 @@ final class RoundCoordination {
     private HybridTimestamp floor = HybridTimestamp.ZERO;
     /** Of the step whose votes count; null between steps. */
     private VoteTally tally;
+    /** The node whose turn the first round borrows, until it has promised; else null. */
+    private String lender;
+
     private int failedRounds;
     private String obstacle = "too few replicas answered in time";
 
@@ -73,6 +77,12 @@ final class RoundCoordination {
     Future<ReadAnswer> run(HybridTimestamp above, boolean looksFirst) {
         floor = above;
         return start(looksFirst ? () -> look(() -> attempt(this::reserve)) : this::reserve);
+    }
+
+    /** As {@link #run}, if the first round gets the key's turn from that node; else it yields null, and has written nothing. */
+    Future<ReadAnswer> runInTurnOf(String home, HybridTimestamp above) {
+        lender = home;
+        return run(above, false);
     }
 
     private Future<ReadAnswer> start(Runnable first) {
@@ -117,6 +127,7 @@ final class RoundCoordination {
     }
 
     private void write(Versioned next) {
+        lender = null;
         int required = proposal.standsIn(next) ? w : shared.majority();
         ask(Step.write(electorate.list(), Record.of(key, next)), required, this::reserve, votes -> {
             ports.listener().roundEnded(true);
@@ -125,11 +136,12 @@ final class RoundCoordination {
     }
 
     private void ask(Step step, int required, Runnable retry, Consumer<VoteTally> met) {
-        VoteTally votes = new VoteTally(electorate.nodes(), required, ports.clock().wallMillis(), settings.retention().maxSkewMillis());
+        List<String> asked = lender == null ? electorate.nodes() : leastMajority();
+        VoteTally votes = new VoteTally(asked, required, ports.clock().wallMillis(), settings.retention().maxSkewMillis());
         tally = votes;
         long until = ports.nanosIn(settings.peerTimeoutMillis());
-        for (String node : electorate.nodes()) {
-            shared.rounds().vote(node, step, until).onComplete((said, failure) -> {
+        for (String node : asked) {
+            shared.rounds().vote(node, node.equals(lender) ? step.borrowingTurn() : step, until).onComplete((said, failure) -> {
                 Vote vote = failure == null ? said : Vote.failed(failure);
                 note(node, step, vote);
                 if (tally == votes) {
@@ -140,6 +152,15 @@ final class RoundCoordination {
                 }
             });
         }
+    }
+
+    /** The lender, this node, and as few others as will do: their promises would disturb a round that has the turn. */
+    private List<String> leastMajority() {
+        List<String> nodes = new ArrayList<>(electorate.nodes());
+        nodes.sort(Comparator.comparing((String node) -> !node.equals(lender))
+                .thenComparing(node -> !node.equals(settings.self()))
+                .thenComparing(node -> !ports.replicas().admits(node)));
+        return nodes.subList(0, shared.majority());
     }
 
     /** What matters of a vote even when it comes too late to count. */
@@ -172,7 +193,9 @@ final class RoundCoordination {
     }
 
     private void afterFailure(KvorumException fullOrNull, Runnable retry) {
-        if (fullOrNull == null) {
+        if (lender != null) {
+            answer.tryComplete(null);
+        } else if (fullOrNull == null) {
             again(retry);
         } else if (isAlone() && failedRounds == 0) {
             // No network is in between that could have delivered the write a second time.

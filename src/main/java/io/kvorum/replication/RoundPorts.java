@@ -14,6 +14,9 @@ public interface RoundPorts {
     /** Asks one replica, this node's own included; ends at the latest at the deadline. */
     Future<Vote> vote(String node, Step step, long deadlineNanos);
 
+    /** Where the requests of each key wait for their turn at this node. */
+    KeyQueues queues();
+
     /** A dot that no other write has. */
     Future<Dot> mintDot(String key);
 

@@ -21,12 +21,14 @@ import java.util.function.Function;
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
 final class Rounds {
     private static final int WAY_BACK_SHARE = 8;
+    /** A key that had a round so lately will probably have another one now. */
+    private static final long BUSY_MILLIS = 100;
 
     private final RoundCoordination.Shared shared;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LargeReads largeReads;
-    private final KeyQueues queues;
+    
 
     Rounds(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, LargeReads largeReads) {
         HybridClock time = new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
@@ -34,7 +36,7 @@ final class Rounds {
         this.settings = settings;
         this.ports = ports;
         this.largeReads = largeReads;
-        this.queues = new KeyQueues(ports);
+        
     }
 
     /** @throws KvorumException NEEDS_LWW when a key may have several values */
@@ -51,10 +53,36 @@ final class Rounds {
 
     /** Writes if the request's conditions hold, on a majority and at least {@code w} replicas. */
     Future<WriteAnswer> write(WriteRequest request, int w) {
-        HybridTimestamp seen = request.context() == null ? HybridTimestamp.ZERO : request.context().timestamp();
+        
         // Dots are minted in turn: a later one of this actor would cover those that still wait.
         return inTurn(request.key(), request.deadlineNanos(), own -> shared.rounds().mintDot(request.key())
-                .compose(dot -> write(request, w, Proposal.of(request, dot), seen, own)));
+                .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own)));
+    }
+
+    /**
+     * The same at a replica that borrows the key's turn. Steps of many rounds travel in one call, and a forwarded write takes one of its
+     * own, so this is much cheaper for keys that nobody else writes just now.
+     *
+     * @param home the node at which the key's rounds queue
+     * @return null when nothing was written, and the write is to be forwarded there
+     */
+    Future<WriteAnswer> writeInBorrowedTurn(WriteRequest request, int w, String home) {
+        return inTurn(request.key(), request.deadlineNanos(), own -> {
+            boolean busy = ports.clock().wallMillis() - own.promised().millis() < BUSY_MILLIS;
+            if (busy || w > shared.majority() || !request.holdsFor(AnswerJson.onlyValue(own))) {
+                return Future.succeededFuture();
+            }
+            return shared.rounds().mintDot(request.key()).compose(dot -> {
+                Proposal proposal = Proposal.of(request, dot);
+                return new RoundCoordination(request.key(), proposal, w, request.deadlineNanos(), shared)
+                        .runInTurnOf(home, seen(request))
+                        .map(decided -> decided == null ? null : answer(request, proposal, decided));
+            });
+        });
+    }
+
+    private static HybridTimestamp seen(WriteRequest request) {
+        return request.context() == null ? HybridTimestamp.ZERO : request.context().timestamp();
     }
 
     /** Completes a plain write that too few replicas took because the key is reserved. Some may hold it, whatever fails here. */
@@ -66,15 +94,18 @@ final class Rounds {
     private Future<WriteAnswer> write(WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
         return new RoundCoordination(request.key(), proposal, w, deadlineOf(request), shared)
                 .run(above, !proposal.changes(own.last()))
-                .map(decided -> {
-                    Versioned state = decided.versioned();
+                .map(decided -> answer(request, proposal, decided));
+    }
+
+    /** @throws KvorumException when the key stays as it was */
+    private static WriteAnswer answer(WriteRequest request, Proposal proposal, ReadAnswer decided) {
+        Versioned state = decided.versioned();
                     if (!proposal.standsIn(state)) {
                         throw request.holdsFor(AnswerJson.onlyValue(state))
                                 ? AnswerJson.notFound(decided, decided.contextOrNull())
                                 : AnswerJson.conditionFailed(decided);
                     }
                     return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
-                });
     }
 
     /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
@@ -117,7 +148,7 @@ final class Rounds {
     }
 
     private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return queues.inTurn(key, deadlineNanos, () -> withMemory(key, deadlineNanos, work));
+        return shared.rounds().queues().inTurn(key, deadlineNanos, () -> withMemory(key, deadlineNanos, work));
     }
 
     /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */

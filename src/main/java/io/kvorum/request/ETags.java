@@ -65,6 +65,9 @@ public record ETags(List<String> tags) {
     }
 
     private static ETags parse(String name, String text, boolean takesWords) {
+        if (text.equals(STAR)) {
+            return ANY;
+        }
         List<String> tags = new ArrayList<>(1);
         Matcher element = ELEMENT.matcher(text);
         do {

@@ -39,6 +39,9 @@ public final class Attributes {
 
     private final byte[] fields;
 
+    /** Read when it is first needed; two threads that ask at once find the same. */
+    private HybridTimestamp promised;
+
     private Attributes(byte[] fields) {
         this.fields = fields;
     }
@@ -138,6 +141,15 @@ public final class Attributes {
 
     /** The promise of the key beside them; {@link HybridTimestamp#ZERO} without one, or when its text is no timestamp. */
     HybridTimestamp promised() {
+        HybridTimestamp known = promised;
+        if (known == null) {
+            known = readPromised();
+            promised = known;
+        }
+        return known;
+    }
+
+    private HybridTimestamp readPromised() {
         int text = textOf(PROMISED, fields, 0, fields.length);
         if (text < 0) {
             return HybridTimestamp.ZERO;
@@ -301,7 +313,7 @@ public final class Attributes {
         }
         // Asked of every record that comes from another node.
         Level level = Level.ATTRIBUTES;
-        for (int i = 0; i < KNOWN.length; i++) {
+        for (int i = KNOWN.length - 1; i >= 0; i--) {
             if (KNOWN[i].since().compareTo(level) > 0 && textOf(KNOWN[i].fieldBytes(), fields, 0, fields.length) >= 0) {
                 level = KNOWN[i].since();
             }
@@ -319,6 +331,10 @@ public final class Attributes {
         }
         if (isEmpty()) {
             return other;
+        }
+        if (isOnly(Attribute.PROMISED) && other.isOnly(Attribute.PROMISED) && fields.length == other.fields.length) {
+            // Each round comes here, at every replica that it did not ask for a promise.
+            return Arrays.compare(fields, other.fields) >= 0 ? this : other;
         }
         SortedMap<String, String> joined = texts();
         other.texts().forEach((name, text) -> joined.merge(name, text, Attributes::greater));

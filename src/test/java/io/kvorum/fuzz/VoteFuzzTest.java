@@ -21,7 +21,7 @@ class VoteFuzzTest {
     private static final HybridTimestamp ROUND = HybridTimestamp.ofMillis(1_763_846_033_123L);
     private static final Record PLAIN = Versions.first(KEY, "node1@1", 5, "value");
     private static final Record WRITTEN = Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
-    private static final List<Step> STEPS = List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND), Step.write("0.1", WRITTEN));
+    private static final List<Step> STEPS = List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND).borrowingTurn(), Step.write("0.1", WRITTEN));
     private static final List<Vote> VOTES = List.of(Vote.yes(WRITTEN, 7), Vote.overtakenBy(ROUND), Vote.yes(null, 8));
 
     @Test

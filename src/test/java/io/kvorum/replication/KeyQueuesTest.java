@@ -39,6 +39,21 @@ class KeyQueuesTest {
     }
 
     @Test
+    void a_lent_turn_holds_up_requests_until_it_is_given_back_or_runs_out() {
+        assertThat(queues.lend("key", 100) && queues.lend("other", 100)).isTrue();
+        assertThat(queues.lend("key", 100)).isFalse();
+        ask("key", "after it ran out", 1_000);
+        ask("other", "after it came back", 1_000);
+
+        queues.takeBack("other");
+        time.advance(99);
+        assertThat(begun).containsExactly("after it came back");
+
+        time.advance(1);
+        assertThat(begun).endsWith("after it ran out");
+    }
+
+    @Test
     void a_request_whose_time_is_nearly_over_is_refused_and_never_begins() {
         queues.inTurn("key", time.nanosIn(1_000), first::future);
         Future<Boolean> hurried = ask("key", "hurried", 100);

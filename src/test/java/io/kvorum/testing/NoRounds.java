@@ -1,5 +1,6 @@
 package io.kvorum.testing;
 
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.RoundPorts;
@@ -27,6 +28,11 @@ public final class NoRounds implements RoundPorts {
 
     @Override
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
+        throw unexpected();
+    }
+
+    @Override
+    public KeyQueues queues() {
         throw unexpected();
     }
 
