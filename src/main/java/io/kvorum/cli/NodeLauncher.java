@@ -89,6 +89,8 @@ final class NodeLauncher implements ServerLauncher {
         Vertx vertx = Vertx.builder()
                 .withTransport(transport)
                 .with(new VertxOptions()
+                        // One class loader has everything, and each event would set it anew.
+                        .setDisableTCCL(true)
                         // All verticles of the node share one loop: a thread crossing costs more than their work.
                         .setEventLoopPoolSize(1)
                         .setFileSystemOptions(new FileSystemOptions()

@@ -1,5 +1,6 @@
 package io.kvorum.peer;
 
+import java.util.function.Function;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.request.ReadAnswer;
@@ -27,19 +28,19 @@ public final class PeerReplicas {
     }
 
     public Future<Void> store(String node, Record record, long deadlineNanos) {
-        return link(node).compose(link -> link.store(record, deadlineNanos));
+        return via(node, link -> link.store(record, deadlineNanos));
     }
 
     public Future<Record> fetch(String node, String key, Replicas.Held held, long deadlineNanos) {
-        return link(node).compose(link -> link.fetch(key, held, deadlineNanos));
+        return via(node, link -> link.fetch(key, held, deadlineNanos));
     }
 
     public Future<long[]> digests(String node, long deadlineNanos) {
-        return link(node).compose(link -> link.ask(PeerCalls.DIGESTS, null, remaining(deadlineNanos)));
+        return via(node, link -> link.ask(PeerCalls.DIGESTS, null, remaining(deadlineNanos)));
     }
 
     public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
-        return link(node).compose(link -> link.ask(PeerCalls.KEYS, request, remaining(deadlineNanos)));
+        return via(node, link -> link.ask(PeerCalls.KEYS, request, remaining(deadlineNanos)));
     }
 
     private long remaining(long deadlineNanos) {
@@ -47,25 +48,30 @@ public final class PeerReplicas {
     }
 
     public Future<WriteAnswer> forward(String node, WriteRequest request) {
-        return link(node).compose(link -> link.forward(request));
+        return via(node, link -> link.forward(request));
     }
 
     public Future<Vote> vote(String node, Step step, long deadlineNanos) {
-        return link(node).compose(link -> link.vote(step, deadlineNanos));
+        return via(node, link -> link.vote(step, deadlineNanos));
     }
 
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
-        return link(node).compose(link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
+        return via(node, link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
     }
 
     public boolean admits(String node) {
         return peers.link(node).map(PeerLink::reachable).orElse(false);
     }
 
-    private Future<PeerLink> link(String node) {
-        return peers.link(node)
-                .map(Future::succeededFuture)
-                .orElseGet(() -> Future.failedFuture(
-                        new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no member any more")));
+    private <T> Future<T> via(String node, Function<PeerLink, Future<T>> call) {
+        PeerLink link = peers.link(node).orElse(null);
+        if (link == null) {
+            return Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no member any more"));
+        }
+        try {
+            return call.apply(link);
+        } catch (RuntimeException e) {
+            return Future.failedFuture(e);
+        }
     }
 }

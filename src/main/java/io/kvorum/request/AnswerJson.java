@@ -108,7 +108,10 @@ public final class AnswerJson {
      * @param context the token of the answer's state
      */
     public static byte[] found(ReadAnswer answer, String context) {
-        return read(answer, context, null);
+        Versioned state = answer.versioned();
+        byte[] evidence = shown(answer.evidence(), ANSWERED, ANSWERED_BY).asUnquotedUTF8();
+        byte[] plain = PlainAnswer.lineOrNull(answer.key(), state, true, state.maxTimestamp(), context, evidence);
+        return plain != null ? plain : read(answer, context, null);
     }
 
     /** As {@link #found}, with the member {@code etag}. */
@@ -209,7 +212,9 @@ public final class AnswerJson {
      * @param returnBody whether the value is wanted back
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
-        return write(answer, context, null, returnBody, false);
+        byte[] evidence = shown(answer.evidence(), ACKED, ACKED_BY).asUnquotedUTF8();
+        byte[] plain = PlainAnswer.lineOrNull(answer.key(), answer.versioned(), returnBody, answer.timestamp(), context, evidence);
+        return plain != null ? plain : write(answer, context, null, returnBody, false);
     }
 
     /** As {@link #written}, with the member {@code etag}. */
@@ -330,6 +335,11 @@ public final class AnswerJson {
 
     private static void writeEvidence(
             JsonGenerator json, Evidence evidence, SerializedString count, SerializedString nodes) throws IOException {
+        json.writeFieldName(REPLICAS);
+        json.writeRawValue(shown(evidence, count, nodes));
+    }
+
+    private static SerializedString shown(Evidence evidence, SerializedString count, SerializedString nodes) {
         Shown shown = new Shown(evidence, count, nodes);
         SerializedString known = EVIDENCE.get(shown);
         if (known == null) {
@@ -338,8 +348,7 @@ public final class AnswerJson {
                 EVIDENCE.put(shown.kept(), known);
             }
         }
-        json.writeFieldName(REPLICAS);
-        json.writeRawValue(known);
+        return known;
     }
 
     private static byte[] encoded(Shown shown) {

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Bytes of JSON in the making, for texts that need no escape. A text that does spoils the whole, and then another way has
  * to be taken. Used by one thread.
  */
-final class PlainJson {
+public final class PlainJson {
     static final byte[] ENTRY = {'"', ':'};
 
     private static final int LONGEST_NUMBER = 20;
@@ -19,12 +19,12 @@ final class PlainJson {
     private int at;
     private boolean plain = true;
 
-    PlainJson(int expectedLength) {
+    public PlainJson(int expectedLength) {
         bytes = new byte[expectedLength];
     }
 
     /** Whether every text so far was plain. */
-    boolean isPlain() {
+    public boolean isPlain() {
         return plain;
     }
 
@@ -47,22 +47,22 @@ final class PlainJson {
     }
 
     /** Bytes that were put. */
-    int length() {
+    public int length() {
         return at;
     }
 
     /** What was put, at the beginning of an array; until something is put again. */
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    void put(char c) {
+    public void put(char c) {
         ensure(1);
         bytes[at++] = (byte) c;
     }
 
     /** Puts JSON as it is. */
-    void put(byte[] piece) {
+    public void put(byte[] piece) {
         put(piece, 0, piece.length);
     }
 
@@ -74,7 +74,7 @@ final class PlainJson {
     }
 
     /** Puts a text in UTF-8, without quotes. */
-    void putText(byte[] text) {
+    public void putText(byte[] text) {
         putText(text, 0, text.length);
     }
 
@@ -88,7 +88,7 @@ final class PlainJson {
     }
 
     /** Puts a text, without quotes. */
-    void putText(String text) {
+    public void putText(String text) {
         ensure(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -110,7 +110,7 @@ final class PlainJson {
     }
 
     /** Puts what {@link HybridTimestamp#toString} says. */
-    void put(HybridTimestamp timestamp) {
+    public void put(HybridTimestamp timestamp) {
         put(timestamp.millis());
         put('.');
         ensure(LONGEST_NUMBER);
@@ -123,7 +123,7 @@ final class PlainJson {
     }
 
     /** Puts the entries of an object, {@code "actor":counter}, without its braces. */
-    void putClock(VectorClock clock) {
+    public void putClock(VectorClock clock) {
         for (int i = 0; plain && i < clock.size(); i++) {
             if (i > 0) {
                 put(',');

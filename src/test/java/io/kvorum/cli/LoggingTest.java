@@ -52,6 +52,23 @@ class LoggingTest {
     }
 
     @Test
+    void lines_of_text_that_follow_each_other_have_their_own_time_level_and_logger() {
+        TextLines lines = new TextLines(context);
+
+        assertThat(lines.doLayout(event(1, Level.INFO, "a"))).containsPattern("\\.001\\S+ INFO  a - said");
+        assertThat(lines.doLayout(event(1, Level.WARN, "a"))).containsPattern("\\.001\\S+ WARN  a - said");
+        assertThat(lines.doLayout(event(1, Level.WARN, "b"))).containsPattern("\\.001\\S+ WARN  b - said");
+        assertThat(lines.doLayout(event(2, Level.WARN, "b"))).containsPattern("\\.002\\S+ WARN  b - said");
+        assertThat(encode(LogFormat.TEXT, new IllegalStateException("broken"))).contains("200\njava.lang.IllegalStateException: broken");
+    }
+
+    private LoggingEvent event(long millis, Level level, String logger) {
+        LoggingEvent event = new LoggingEvent("", context.getLogger(logger), level, "said", null, null);
+        event.setTimeStamp(millis);
+        return event;
+    }
+
+    @Test
     void a_line_of_text_says_the_same() {
         assertThat(encode(LogFormat.TEXT, null)).endsWith(" INFO  kvorum.http - GET /health 200\n");
     }
