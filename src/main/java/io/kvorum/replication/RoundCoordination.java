@@ -111,13 +111,18 @@ final class RoundCoordination {
 
     private void look(Runnable unsettled) {
         ask(Step.look(electorate.list(), key), shared.majority(), () -> look(unsettled), votes -> {
-            if (votes.isSettled() && !proposal.changes(votes.merged().last())) {
+            if (votes.isSettled() && outlastsChanges(votes.merged()) && !proposal.changes(votes.merged().last())) {
                 end(votes.merged(), votes);
             } else {
                 shared.time().observe(votes.merged().latest());
                 unsettled.run();
             }
         });
+    }
+
+    /** A new replica is sure to receive a record without a promise only if W replicas hold it, which may be more than were asked. */
+    private boolean outlastsChanges(Versioned held) {
+        return held.isReserved() || held.isEmpty() || settings.spec().w() <= shared.majority();
     }
 
     private void reserve() {
