@@ -35,7 +35,9 @@ class PublicClassesTest {
     private static final String LIST = "classes";
 
     /** The rooms whose public classes are all for applications. */
-    private static final String[] ROOMS = {"io.kvorum.client", "io.kvorum.recipe", "io.kvorum.embed", "io.kvorum.failure"};
+    private static final String[] ROOMS = {
+        "io.kvorum.client", "io.kvorum.recipe", "io.kvorum.embed", "io.kvorum.failure"
+    };
 
     /** Records that gain a component with every new setting: applications read them, and {@link ConfigLoader} makes them. */
     private static final Set<String> ONLY_READ = Set.of("io.kvorum.config", "io.kvorum.cluster", "io.kvorum.ring");

@@ -162,7 +162,9 @@ public final class KvBusRoutes {
     private Future<byte[]> get(KeyRequests.KeyRequest request) {
         return requests.get(request).map(answer -> {
             String context = answer.contextOrNull();
-            return AnswerJson.isFound(answer) ? AnswerJson.foundWithETag(answer, context) : AnswerJson.absent(answer, context);
+            return AnswerJson.isFound(answer)
+                    ? AnswerJson.foundWithETag(answer, context)
+                    : AnswerJson.absent(answer, context);
         });
     }
 }

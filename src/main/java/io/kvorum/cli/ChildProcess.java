@@ -43,7 +43,10 @@ final class ChildProcess {
         boolean isAscii = words.stream().flatMapToInt(String::chars).allMatch(c -> c < 0x80);
         return isAscii || !Files.isExecutable(Path.of("/bin/sh"))
                 ? words
-                : Stream.concat(Stream.of("/bin/sh", "-c", UNESCAPE, "kvorum"), words.stream().map(ChildProcess::escaped)).toList();
+                : Stream.concat(
+                                Stream.of("/bin/sh", "-c", UNESCAPE, "kvorum"),
+                                words.stream().map(ChildProcess::escaped))
+                        .toList();
     }
 
     private static String escaped(String word) {

@@ -70,7 +70,8 @@ final class DeleteCommand extends ClientCommand {
     @Override
     void execute() {
         List<String> keys = keys();
-        DeleteOptions options = matching(new DeleteOptions(quorum(w), target().timeout(), context), DeleteOptions::ifMatch, ifMatch);
+        DeleteOptions options =
+                matching(new DeleteOptions(quorum(w), target().timeout(), context), DeleteOptions::ifMatch, ifMatch);
         check(keys);
         if (keys.size() == 1) {
             deleteOne(keys.get(0), options);

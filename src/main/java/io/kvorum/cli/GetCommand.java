@@ -43,7 +43,10 @@ final class GetCommand extends ClientCommand {
     @Mixin
     private KeyArgument argument;
 
-    @Option(names = "--r", paramLabel = "R", description = "Answers to wait for: a number, one, quorum or all; or linearizable.")
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description = "Answers to wait for: a number, one, quorum or all; or linearizable.")
     private String r;
 
     @Option(
@@ -95,7 +98,9 @@ final class GetCommand extends ClientCommand {
     private static String etag(GetResult result) {
         if (result.etag() == null) {
             throw new CliException(
-                    Exit.ERROR, "error", "The answer has no ETag: the node runs an older version, or a proxy removed it");
+                    Exit.ERROR,
+                    "error",
+                    "The answer has no ETag: the node runs an older version, or a proxy removed it");
         }
         return result.etag();
     }

@@ -35,7 +35,11 @@ import picocli.CommandLine.Spec;
             "The command finds the fencing token in " + LockCommand.TOKEN + ", and is ended when the lock is lost."
                     + " Its exit status is passed on; 4 also says that somebody else holds the lock."
         },
-        footer = {"%nExamples:", "  kvorum lock migration -- ./migrate.sh", "  kvorum lock report --wait 0 -- make report"})
+        footer = {
+            "%nExamples:",
+            "  kvorum lock migration -- ./migrate.sh",
+            "  kvorum lock report --wait 0 -- make report"
+        })
 final class LockCommand extends ClientCommand {
     static final String TOKEN = "KVORUM_LOCK_TOKEN";
 
@@ -53,16 +57,28 @@ final class LockCommand extends ClientCommand {
     @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
     private List<String> words;
 
-    @Option(names = "--wait", paramLabel = "TIME", description = "Give up after so long: 90s, 10m; 0 tries once (default: no limit).")
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "Give up after so long: 90s, 10m; 0 tries once (default: no limit).")
     private String wait;
 
-    @Option(names = "--lease", paramLabel = "TIME", description = "The lock is lost when no renewal succeeds for so long (default 20s).")
+    @Option(
+            names = "--lease",
+            paramLabel = "TIME",
+            description = "The lock is lost when no renewal succeeds for so long (default 20s).")
     private String lease = "20s";
 
-    @Option(names = "--kill-after", paramLabel = "TIME", description = "From SIGTERM to SIGKILL, when the command must end (default 10s).")
+    @Option(
+            names = "--kill-after",
+            paramLabel = "TIME",
+            description = "From SIGTERM to SIGKILL, when the command must end (default 10s).")
     private String killAfter = "10s";
 
-    @Option(names = "--max-skew", paramLabel = "TIME", description = "How far the clocks of the nodes may differ (default 10s).")
+    @Option(
+            names = "--max-skew",
+            paramLabel = "TIME",
+            description = "How far the clocks of the nodes may differ (default 10s).")
     private String maxSkew = "10s";
 
     private int status;
@@ -98,7 +114,8 @@ final class LockCommand extends ClientCommand {
     private void checkWords() {
         List<String> typed = lockSpec.commandLine().getParseResult().originalArgs();
         if (name.isEmpty() || words == null || typed.indexOf("--") != typed.size() - words.size() - 1) {
-            throw usage("Expected the name of the lock, then --, then the command, as in: kvorum lock report -- make report");
+            throw usage(
+                    "Expected the name of the lock, then --, then the command, as in: kvorum lock report -- make report");
         }
     }
 
@@ -119,7 +136,8 @@ final class LockCommand extends ClientCommand {
         if (text.strip().matches("(?i)0+ *(ms|[smhd])?")) {
             return Duration.ZERO;
         }
-        String expected = option + " must be a time like 500ms, 90s, 10m or 24h, or a number of seconds, found \"" + text + "\"";
+        String expected =
+                option + " must be a time like 500ms, 90s, 10m or 24h, or a number of seconds, found \"" + text + "\"";
         try {
             Expiry time = ExpiryText.ttl(option, text);
             if (time.equals(Expiry.NEVER)) {
@@ -133,7 +151,8 @@ final class LockCommand extends ClientCommand {
 
     private static String holder() {
         try {
-            return "process " + ProcessHandle.current().pid() + " on " + InetAddress.getLocalHost().getHostName();
+            return "process " + ProcessHandle.current().pid() + " on "
+                    + InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
             return LockOptions.DEFAULT.holder();
         }
@@ -148,10 +167,16 @@ final class LockCommand extends ClientCommand {
                 return session.await(shared.lock(name, options.maxWait(step)));
             } catch (LockHeldException | UnavailableException | UnknownOutcomeException e) {
                 Duration left = options.maxWait().minusNanos(clock.nanoTime() - startNanos);
-                // If no node answers from the start, the address is most likely wrong, and a wait without a limit would never end.
-                boolean hopeless = wait == null && told == null && e instanceof UnavailableException silence && silence.status() == 0;
+                // If no node answers from the start, the address is most likely wrong, and a wait without a limit would
+                // never end.
+                boolean hopeless = wait == null
+                        && told == null
+                        && e instanceof UnavailableException silence
+                        && silence.status() == 0;
                 if (hopeless || left.isNegative() || exit.signalled().isDone()) {
-                    throw e instanceof LockHeldException ? new CliException(Exit.CONFLICT, "lock_held", e.getMessage()) : e;
+                    throw e instanceof LockHeldException
+                            ? new CliException(Exit.CONFLICT, "lock_held", e.getMessage())
+                            : e;
                 }
                 if (told != e.getClass()) {
                     told = e.getClass();
@@ -169,7 +194,10 @@ final class LockCommand extends ClientCommand {
         child.end(grace);
         int childStatus = child.exit().join();
         if (!lock.isHeld()) {
-            throw new CliException(Exit.ERROR, "lock_lost", "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
+            throw new CliException(
+                    Exit.ERROR,
+                    "lock_lost",
+                    "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
         }
         return childStatus;
     }

@@ -73,7 +73,8 @@ final class Settling {
     Settling withVoters(JsonObject status) {
         for (Object entry : status.getJsonArray("nodes", new JsonArray())) {
             JsonObject node = (JsonObject) entry;
-            if (VotingStatus.CHANGING.equals(node.getJsonObject("voting", new JsonObject()).getString("state"))) {
+            if (VotingStatus.CHANGING.equals(
+                    node.getJsonObject("voting", new JsonObject()).getString("state"))) {
                 behind.putIfAbsent(node.getString("id"), Stage.ELECTING);
             }
         }

@@ -35,8 +35,7 @@ final class StatusCommand extends ClientCommand {
     @Override
     void execute() {
         JsonObject status = ask();
-        console()
-                .println(output.json() ? status.encodePrettily() : table(status) + voting(status));
+        console().println(output.json() ? status.encodePrettily() : table(status) + voting(status));
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */

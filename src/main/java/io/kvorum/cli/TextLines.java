@@ -35,7 +35,9 @@ final class TextLines extends LayoutBase<ILoggingEvent> {
         if (event.getThrowableProxy() != null) {
             return failures.doLayout(event);
         }
-        if (last == null || last.getTimeStamp() != event.getTimeStamp() || !last.getLevel().equals(event.getLevel())
+        if (last == null
+                || last.getTimeStamp() != event.getTimeStamp()
+                || !last.getLevel().equals(event.getLevel())
                 || !last.getLoggerName().equals(event.getLoggerName())) {
             last = event;
             head = heads.doLayout(event);

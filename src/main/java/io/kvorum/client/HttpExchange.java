@@ -166,8 +166,8 @@ final class HttpExchange<T> {
             }
         });
         String id = response.getHeader("X-Request-Id");
-        response.endHandler(
-                v -> whole.tryComplete(new HttpCall.Answer(response.statusCode(), body, id != null ? id : requestId, response.getHeader("ETag"))));
+        response.endHandler(v -> whole.tryComplete(new HttpCall.Answer(
+                response.statusCode(), body, id != null ? id : requestId, response.getHeader("ETag"))));
         return whole.future();
     }
 

@@ -1,6 +1,5 @@
 package io.kvorum.client;
 
-import io.kvorum.client.KvConnection;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -26,9 +25,11 @@ final class OwnVertx {
     private static final int MOST_EVENT_LOOPS = 4;
 
     private final Vertx vertx = Vertx.vertx(new VertxOptions()
-            .setEventLoopPoolSize(Math.min(MOST_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()))
+            .setEventLoopPoolSize(
+                    Math.min(MOST_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()))
             .setUseDaemonThread(true)
-            .setFileSystemOptions(new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+            .setFileSystemOptions(
+                    new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
 
     private final ExecutorService callbacks = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "kvorum-client-callback");
@@ -61,7 +62,10 @@ final class OwnVertx {
     <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         CompletableFuture<?> unused = begin(request)
-                .handleAsync((result, failure) -> failure == null ? stage.complete(result) : stage.completeExceptionally(failure), this::callBack);
+                .handleAsync(
+                        (result, failure) ->
+                                failure == null ? stage.complete(result) : stage.completeExceptionally(failure),
+                        this::callBack);
         return stage;
     }
 
@@ -80,7 +84,8 @@ final class OwnVertx {
         inFlight.add(answer);
         Future.succeededFuture()
                 .compose(now -> closed.get()
-                        ? Future.<T>failedFuture(new IllegalStateException("The connection is closed; KvClient.connect makes a new one"))
+                        ? Future.<T>failedFuture(
+                                new IllegalStateException("The connection is closed; KvClient.connect makes a new one"))
                         : request.get())
                 .onComplete(answer::complete, answer::completeExceptionally)
                 .onComplete(any -> inFlight.remove(answer));
@@ -110,6 +115,7 @@ final class OwnVertx {
 
     private static UnknownOutcomeException abandoned(String why) {
         return new UnknownOutcomeException(Failure.of(
-                FailureCode.OUTCOME_UNKNOWN, why + " before the answer came; a write may or may not have been applied"));
+                FailureCode.OUTCOME_UNKNOWN,
+                why + " before the answer came; a write may or may not have been applied"));
     }
 }

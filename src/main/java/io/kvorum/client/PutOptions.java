@@ -17,7 +17,14 @@ import java.time.Instant;
  * @param ifNoneMatch the header {@code If-None-Match}: the write is done only if the key has no such value; null for no such condition
  */
 public record PutOptions(
-        QuorumLevel w, Duration timeout, String context, boolean returnBody, Duration ttl, Instant expires, String ifMatch, String ifNoneMatch) {
+        QuorumLevel w,
+        Duration timeout,
+        String context,
+        boolean returnBody,
+        Duration ttl,
+        Instant expires,
+        String ifMatch,
+        String ifNoneMatch) {
     /** Every default. */
     public static final PutOptions DEFAULT = new PutOptions(null, null, null, false);
 
@@ -48,7 +55,8 @@ public record PutOptions(
 
     /** This many replicas, at least 1. */
     public PutOptions w(int replicas) {
-        return new PutOptions(QuorumLevel.of(replicas), timeout, context, returnBody, ttl, expires, ifMatch, ifNoneMatch);
+        return new PutOptions(
+                QuorumLevel.of(replicas), timeout, context, returnBody, ttl, expires, ifMatch, ifNoneMatch);
     }
 
     /** The whole request's deadline. */

@@ -17,8 +17,8 @@ public record QuorumLevel(String text) {
      */
     public QuorumLevel {
         if (!WORDS.contains(text) && !isPositiveNumber(text)) {
-            throw new IllegalArgumentException(
-                    "A quorum is one, quorum, all or a number of at least 1, found \"" + text + "\"; a read may also be linearizable");
+            throw new IllegalArgumentException("A quorum is one, quorum, all or a number of at least 1, found \"" + text
+                    + "\"; a read may also be linearizable");
         }
     }
 

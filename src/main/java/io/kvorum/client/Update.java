@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 
 /** One {@link KvClient#update(String, UnaryOperator, PutOptions) update}: reads, changes and writes until nobody comes between. */
 final class Update {
-    private static final Backoff BACKOFF = new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
+    private static final Backoff BACKOFF =
+            new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
 
     private final KvClient client;
     private final String key;
@@ -36,7 +37,8 @@ final class Update {
         this.key = key;
         this.change = change;
         this.patience = options.timeout() != null ? options.timeout() : defaultTimeout;
-        // A write that got only the last milliseconds would end with an unknown outcome. And nodes refuse very long deadlines.
+        // A write that got only the last milliseconds would end with an unknown outcome. And nodes refuse very long
+        // deadlines.
         this.options = options.timeout(patience.compareTo(defaultTimeout) < 0 ? patience : null);
     }
 

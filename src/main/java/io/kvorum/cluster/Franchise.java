@@ -40,7 +40,10 @@ public record Franchise(Voter voter, VoterLists lists, Map<Long, KeyRanges> lack
 
     /** Whether the node is a voter of the list of this number among these, and has received all its keys. */
     public boolean isWhole(VoterLists among, long number) {
-        return among.get(number).has(voter) && lists.isInLineWith(among) && lists.last() >= number && lacks(number).isEmpty();
+        return among.get(number).has(voter)
+                && lists.isInLineWith(among)
+                && lists.last() >= number
+                && lacks(number).isEmpty();
     }
 
     /** The same after the node has heard of other lists. */

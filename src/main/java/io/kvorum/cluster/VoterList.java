@@ -47,7 +47,10 @@ public record VoterList(List<Voter> voters) {
 
     /** The voter with this id; null when there is none. */
     public Voter find(String id) {
-        return voters.stream().filter(voter -> voter.id().equals(id)).findFirst().orElse(null);
+        return voters.stream()
+                .filter(voter -> voter.id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Made with every call. */
@@ -66,7 +69,9 @@ public record VoterList(List<Voter> voters) {
      * @throws IllegalArgumentException when the text is anything else
      */
     public static VoterList parse(String text) {
-        return new VoterList(Arrays.stream(text.split(",", Topology.MAX_MEMBERS + 1)).map(Voter::parse).toList());
+        return new VoterList(Arrays.stream(text.split(",", Topology.MAX_MEMBERS + 1))
+                .map(Voter::parse)
+                .toList());
     }
 
     @Override

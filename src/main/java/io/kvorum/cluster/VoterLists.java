@@ -71,12 +71,17 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
     public String id(long number) {
         return number < first() || number > last()
                 ? null
-                : confirmations + "." + number + "-" + origin + "-" + Long.toHexString(KeyHash.hash(get(number).toString()));
+                : confirmations + "." + number + "-" + origin + "-"
+                        + Long.toHexString(KeyHash.hash(get(number).toString()));
     }
 
     /** The same with an elected list. */
     public VoterLists followedBy(VoterList next) {
-        return new VoterLists(confirmations, origin, settled, Stream.concat(lists.stream(), Stream.of(next)).toList());
+        return new VoterLists(
+                confirmations,
+                origin,
+                settled,
+                Stream.concat(lists.stream(), Stream.of(next)).toList());
     }
 
     /** The same once every voter in force has received its keys. */

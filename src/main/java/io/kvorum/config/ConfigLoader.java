@@ -23,7 +23,8 @@ public final class ConfigLoader {
     static final String ENV_PREFIX = "KVORUM_";
 
     /** Variables of the command line, which are no settings of a node. */
-    private static final Set<String> FOREIGN_VARIABLES = Set.of(ENV_PREFIX + "SERVER", ENV_PREFIX + "CONF", ENV_PREFIX + "LOCK_TOKEN");
+    private static final Set<String> FOREIGN_VARIABLES =
+            Set.of(ENV_PREFIX + "SERVER", ENV_PREFIX + "CONF", ENV_PREFIX + "LOCK_TOKEN");
 
     private static final String SCHEMA_KEY = "$schema";
     private static final String CODE = "code";

@@ -81,7 +81,8 @@ final class KeyOptions {
         if (header == null) {
             return member;
         }
-        Object said = field.said(Place.HEADER, RequestFields.CONDITIONS.contains(field) ? exchange.headerList(name) : header);
+        Object said =
+                field.said(Place.HEADER, RequestFields.CONDITIONS.contains(field) ? exchange.headerList(name) : header);
         if (member != null && !member.equals(said)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,

@@ -319,7 +319,10 @@ final class ServerExchange implements Exchange {
     private Future<Void> write(HttpServerResponse response, Answer answer) {
         response.setStatusCode(answer.status());
         // Nobody else sets these, and to add a header costs less than to replace one.
-        response.headers().add(REQUEST_ID, requestId).add(HttpHeaders.DATE, owner.date().now()).add(HttpHeaders.CACHE_CONTROL, NO_STORE);
+        response.headers()
+                .add(REQUEST_ID, requestId)
+                .add(HttpHeaders.DATE, owner.date().now())
+                .add(HttpHeaders.CACHE_CONTROL, NO_STORE);
         if (endsConnection(answer)) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }

@@ -47,7 +47,8 @@ final class ClusterMeters {
     /** Shows whether conditional writes wait for voters. */
     static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
-                .description("1 while the voters are not the members, or this node has yet to receive keys before it votes")
+                .description(
+                        "1 while the voters are not the members, or this node has yet to receive keys before it votes")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Steps of rounds for which this node had no voters, or no vote")

@@ -1,12 +1,12 @@
 package io.kvorum.node;
 
-import io.kvorum.replication.ReplicaFailures;
-import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Record;

@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.replication.KeyQueues;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.config.KvorumConfig;
@@ -8,6 +7,7 @@ import io.kvorum.peer.PeerReplicas;
 import io.kvorum.port.Entropy;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.replication.OwnVotes;
 import io.kvorum.replication.RoundPorts;
 import io.kvorum.replication.Voters;
@@ -29,12 +29,19 @@ final class ClusterRounds implements RoundPorts {
     private final PeerReplicas peers;
     private final Backoff pauses;
 
-    ClusterRounds(KvorumConfig config, Voters voters, KeyQueues queues, OwnStorage storage, PeerReplicas peers, Entropy entropy) {
+    ClusterRounds(
+            KvorumConfig config,
+            Voters voters,
+            KeyQueues queues,
+            OwnStorage storage,
+            PeerReplicas peers,
+            Entropy entropy) {
         this.self = config.node().id();
         this.voters = voters;
         this.storage = storage;
         this.queues = queues;
-        this.own = new OwnVotes(voters, queues, steps -> storage.take(steps, config.limits().batchBytes()));
+        this.own = new OwnVotes(
+                voters, queues, steps -> storage.take(steps, config.limits().batchBytes()));
         this.peers = peers;
         this.pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, entropy);
     }
@@ -51,7 +58,9 @@ final class ClusterRounds implements RoundPorts {
 
     @Override
     public Future<Vote> vote(String node, Step step, long deadlineNanos) {
-        return node.equals(self) ? own.cast(List.of(step)).map(votes -> votes.get(0)) : peers.vote(node, step, deadlineNanos);
+        return node.equals(self)
+                ? own.cast(List.of(step)).map(votes -> votes.get(0))
+                : peers.vote(node, step, deadlineNanos);
     }
 
     @Override

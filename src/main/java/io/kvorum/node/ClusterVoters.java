@@ -59,7 +59,9 @@ final class ClusterVoters implements VoterPorts {
             return Future.succeededFuture();
         }
         return storage.reserved(pull.keys()::contains, cursor == null ? null : cursor.substring(thisStart.length()))
-                .map(page -> page.cursor() == null ? page : new TransferPage(page.records(), thisStart + page.cursor(), 0, null))
+                .map(page -> page.cursor() == null
+                        ? page
+                        : new TransferPage(page.records(), thisStart + page.cursor(), 0, null))
                 .map(page -> watch.gives(pull) ? page : null);
     }
 

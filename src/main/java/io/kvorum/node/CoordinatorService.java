@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.replication.KeyQueues;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
@@ -22,6 +21,7 @@ import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.FirstContact;
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.LevelWatch;
 import io.kvorum.replication.LifeWatch;
@@ -124,7 +124,8 @@ public final class CoordinatorService {
         membership = new Membership(starting.topology(), config.cluster().vnodes(), storage::save);
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
         lifeWatch = lifeWatch(settings);
-        levelWatch = new LevelWatch(starting.topology(), starting.levels(), new ClusterLevels(storage, view, () -> voters().goOn()));
+        levelWatch = new LevelWatch(
+                starting.topology(), starting.levels(), new ClusterLevels(storage, view, () -> voters().goOn()));
         peers = new Peers(
                 ports.wire(),
                 NodeOptions.peers(config, address),
@@ -198,7 +199,8 @@ public final class CoordinatorService {
     }
 
     private ClusterRounds rounds(Voters voters, KeyQueues queues) {
-        return new ClusterRounds(config, voters, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
+        return new ClusterRounds(
+                config, voters, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
     }
 
     private Future<?> rewrite(String key) {
@@ -376,7 +378,10 @@ public final class CoordinatorService {
     private Future<CoordinatorMessages.ClusterView> confirm() {
         ReplicationPorts replication = replicationPorts();
         return levelWatch
-                .reached(Level.CONDITIONAL_WRITES, replication, replication.nanosIn(config.quorum().timeoutMs()))
+                .reached(
+                        Level.CONDITIONAL_WRITES,
+                        replication,
+                        replication.nanosIn(config.quorum().timeoutMs()))
                 .compose(reached -> peers.announce())
                 .compose(told -> voters().confirm())
                 .map(confirmed -> views.current());

@@ -244,7 +244,8 @@ final class OwnStorage {
                 for (byte[] line : slice.lines()) {
                     records.add(RecordCodec.decode(line));
                 }
-                return Future.succeededFuture(new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE));
+                return Future.succeededFuture(
+                        new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE));
             } catch (MalformedRecordException e) {
                 return Future.failedFuture(e);
             }

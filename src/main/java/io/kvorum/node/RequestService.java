@@ -59,7 +59,9 @@ final class RequestService {
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
         contact.requireOpen();
         ReadRequest request = read.request();
-        Level needed = request.isLinearizable() ? Level.CONDITIONAL_WRITES : request.options().level();
+        Level needed = request.isLinearizable()
+                ? Level.CONDITIONAL_WRITES
+                : request.options().level();
         return onceKnown(needed, request.deadlineNanos(), () -> coordinator.read(request));
     }
 

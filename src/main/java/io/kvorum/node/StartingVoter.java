@@ -45,7 +45,9 @@ final class StartingVoter {
      * start with them.
      */
     static VoterState under(KvorumConfig config, VoterState stored, Disk disk) throws IOException {
-        if (stored == null || (stored.placement().equals(config.placement()) && stored.voter().id().equals(config.node().id()))) {
+        if (stored == null
+                || (stored.placement().equals(config.placement())
+                        && stored.voter().id().equals(config.node().id()))) {
             return stored;
         }
         remove(disk);

@@ -46,7 +46,9 @@ public final class StorageService {
         this.engine = engine;
         this.walks = new StoreWalks(engine::records, clock);
         this.reservedWalks = new StoreWalks(
-                () -> engine.mayHoldReserved() ? engine.records() : Collections.emptyIterator(), StoredRecord::isReserved, clock);
+                () -> engine.mayHoldReserved() ? engine.records() : Collections.emptyIterator(),
+                StoredRecord::isReserved,
+                clock);
         this.old = new OldRecords(engine, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.handlers = handlers();
@@ -197,7 +199,8 @@ public final class StorageService {
     }
 
     private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
-        return Future.succeededFuture(reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, false, next.cursor())));
+        return Future.succeededFuture(
+                reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, false, next.cursor())));
     }
 
     private StorageMessages.Slice ended(StorageMessages.NextEnded next) {

@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;

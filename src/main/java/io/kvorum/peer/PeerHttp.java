@@ -130,7 +130,8 @@ final class PeerHttp {
             JsonObject problem = new JsonObject(response.body());
             FailureCode code =
                     FailureCode.fromCode(problem.getString("code", "")).orElse(FailureCode.OUTCOME_UNKNOWN);
-            return new KvorumException(code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
+            return new KvorumException(
+                    code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
         } catch (RuntimeException notAProblem) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,

@@ -1,13 +1,13 @@
 package io.kvorum.peer;
 
-import io.kvorum.protocol.VoteCodec;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.VoteCodec;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;

@@ -1,21 +1,21 @@
 package io.kvorum.peer;
 
-import java.util.function.Function;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.request.ReadAnswer;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Replicas;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.RoundPorts} says. */
 public final class PeerReplicas {
@@ -66,7 +66,8 @@ public final class PeerReplicas {
     private <T> Future<T> via(String node, Function<PeerLink, Future<T>> call) {
         PeerLink link = peers.link(node).orElse(null);
         if (link == null) {
-            return Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no member any more"));
+            return Future.failedFuture(
+                    new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no member any more"));
         }
         try {
             return call.apply(link);

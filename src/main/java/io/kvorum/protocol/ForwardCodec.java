@@ -1,7 +1,5 @@
 package io.kvorum.protocol;
 
-import io.kvorum.request.ReadAnswer;
-import io.kvorum.version.Versioned;
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -15,6 +13,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.json.Utf8;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.Operation;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestField.Place;
 import io.kvorum.request.RequestFields;
@@ -29,6 +28,7 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.StrictJson;
 import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,7 +59,8 @@ public final class ForwardCodec {
 
     private static final List<RequestField<?>> OPTIONS = RequestFields.options(ForwardCodec::isForwarded);
 
-    private static final JsonShape READ = new JsonShape("The forwarded read", "{\"key\": \"…\"}", Map.of("key", Kind.TEXT));
+    private static final JsonShape READ =
+            new JsonShape("The forwarded read", "{\"key\": \"…\"}", Map.of("key", Kind.TEXT));
 
     private ForwardCodec() {}
 

@@ -117,7 +117,10 @@ public final class PeerCalls {
 
     /** Steps of rounds to vote on. */
     public static final PeerCall<List<Step>, List<Future<Vote>>> VOTE = new PeerCall<>(
-            Route.post("/internal/vote", Route.LINES, config -> Math.max(batchOrRecord(config), config.limits().valueJsonBytes() + VoteCodec.MAX_HEAD)),
+            Route.post(
+                    "/internal/vote",
+                    Route.LINES,
+                    config -> Math.max(batchOrRecord(config), config.limits().valueJsonBytes() + VoteCodec.MAX_HEAD)),
             VoteCodec::encodeRequest,
             (steps, body) -> VoteCodec.decodeAnswer(body, steps),
             ByPart.of(
@@ -161,8 +164,23 @@ public final class PeerCalls {
                     .beforeCatchingUp());
 
     private static final List<PeerCall<?, ?>> ALL = List.of(
-            REPLICATE, FETCH, DIGESTS, PURGEABLE, PURGE, KEYS, COORDINATE, READ, VOTE, TRANSFER, TOPOLOGY, LEARN, PING, STATUS,
-            VoterCalls.REPORT, VoterCalls.ELECT, VoterCalls.RESERVED);
+            REPLICATE,
+            FETCH,
+            DIGESTS,
+            PURGEABLE,
+            PURGE,
+            KEYS,
+            COORDINATE,
+            READ,
+            VOTE,
+            TRANSFER,
+            TOPOLOGY,
+            LEARN,
+            PING,
+            STATUS,
+            VoterCalls.REPORT,
+            VoterCalls.ELECT,
+            VoterCalls.RESERVED);
 
     private PeerCalls() {}
 
@@ -173,7 +191,8 @@ public final class PeerCalls {
 
     /** Whether the call of this path hands on a client's request, and so waits for calls that the other node makes. */
     public static boolean isForward(String path) {
-        return path.equals(COORDINATE.route().path()) || path.equals(READ.route().path());
+        return path.equals(COORDINATE.route().path())
+                || path.equals(READ.route().path());
     }
 
     /** A batch, or a single record that is larger than any batch: it must travel too, or it is never replicated. */

@@ -44,14 +44,20 @@ public final class VoteCodec {
 
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final JsonShape STEP = new JsonShape(
-            "The step", "{\"list\": \"…\", \"key\": \"…\"}", Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT, "turn", Kind.TEXT));
-    private static final JsonShape VOTE = new JsonShape("The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "later", Kind.TEXT));
+            "The step",
+            "{\"list\": \"…\", \"key\": \"…\"}",
+            Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT, "turn", Kind.TEXT));
+    private static final JsonShape VOTE =
+            new JsonShape("The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "later", Kind.TEXT));
 
     private VoteCodec() {}
 
     /** Bytes that a step takes in a body, at most. */
     public static int length(Step step) {
-        return HEAD_WITHOUT_KEY + (step.record() == null ? ESCAPED * step.key().length() : step.record().line().length);
+        return HEAD_WITHOUT_KEY
+                + (step.record() == null
+                        ? ESCAPED * step.key().length()
+                        : step.record().line().length);
     }
 
     /** The request's body. */
@@ -89,7 +95,8 @@ public final class VoteCodec {
             }
             return steps;
         } catch (MalformedRecordException | IllegalArgumentException e) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, "Step " + (steps.size() + 1) + " is malformed: " + e.getMessage());
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST, "Step " + (steps.size() + 1) + " is malformed: " + e.getMessage());
         }
     }
 
@@ -98,12 +105,16 @@ public final class VoteCodec {
         require(list != null, "\"list\" is missing");
         if (record == null) {
             String key = rules.key(head.text("key"));
-            return head.has("promise") ? Step.reserve(list, key, HybridTimestamp.parse(head.text("promise"))) : Step.look(list, key);
+            return head.has("promise")
+                    ? Step.reserve(list, key, HybridTimestamp.parse(head.text("promise")))
+                    : Step.look(list, key);
         }
         rules.key(record.key());
         Versioned written = record.versioned();
         require(
-                written.siblings().size() == 1 && written.last().isOfRound() && written.promised().equals(written.maxTimestamp()),
+                written.siblings().size() == 1
+                        && written.last().isOfRound()
+                        && written.promised().equals(written.maxTimestamp()),
                 "a round writes one sibling, with the timestamp of its promise");
         return Step.write(list, record);
     }
@@ -115,7 +126,10 @@ public final class VoteCodec {
             if (vote.failure() != null) {
                 body.writeBytes(ResultLines.encode(vote.failure()));
             } else {
-                add(body, (vote.isYes() ? "{\"clock\":\"" + vote.clockMillis() : "{\"later\":\"" + vote.later()) + "\"}\n");
+                add(
+                        body,
+                        (vote.isYes() ? "{\"clock\":\"" + vote.clockMillis() : "{\"later\":\"" + vote.later())
+                                + "\"}\n");
             }
             addRecord(body, vote.held());
         }
@@ -131,7 +145,8 @@ public final class VoteCodec {
         List<byte[]> lines = ResultLines.split(body, 2 * steps.size());
         List<Future<Vote>> votes = new ArrayList<>(steps.size());
         for (int i = 0; i < steps.size(); i++) {
-            votes.add(Future.succeededFuture(vote(lines.get(2 * i), lines.get(2 * i + 1), steps.get(i).key())));
+            votes.add(Future.succeededFuture(
+                    vote(lines.get(2 * i), lines.get(2 * i + 1), steps.get(i).key())));
         }
         return votes;
     }
@@ -149,7 +164,8 @@ public final class VoteCodec {
             require(held == null || held.key().equals(key), "it is for another key");
             return Vote.yes(held, Long.parseLong(head.text("clock")));
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
-            return Vote.failed(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer's vote is not readable: " + e.getMessage()));
+            return Vote.failed(new KvorumException(
+                    FailureCode.OUTCOME_UNKNOWN, "The peer's vote is not readable: " + e.getMessage()));
         }
     }
 

@@ -24,7 +24,13 @@ public record Vote(Record held, long clockMillis, HybridTimestamp later, KvorumE
 
     /** A failure without a code may have left anything behind. */
     public static Vote failed(Throwable failure) {
-        return new Vote(null, 0, null, failure instanceof KvorumException known ? known : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure)));
+        return new Vote(
+                null,
+                0,
+                null,
+                failure instanceof KvorumException known
+                        ? known
+                        : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure)));
     }
 
     public boolean isYes() {

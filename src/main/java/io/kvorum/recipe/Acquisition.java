@@ -57,7 +57,8 @@ final class Acquisition {
         boolean late = failure instanceof TimeoutException;
         mayBeOurs |= late || failure instanceof UnknownOutcomeException;
         boolean mayPass = late || failure instanceof LockHeldException || Retries.isTransient(failure);
-        long leftMillis = TimeUnit.MILLISECONDS.convert(options.maxWait().minusNanos(loop.clock().nanoTime() - startNanos));
+        long leftMillis = TimeUnit.MILLISECONDS.convert(
+                options.maxWait().minusNanos(loop.clock().nanoTime() - startNanos));
         if (mayPass && leftMillis > 0) {
             loop.afterAttempt(attempt, leftMillis, () -> attempt(attempt + 1));
         } else if (!mayBeOurs) {

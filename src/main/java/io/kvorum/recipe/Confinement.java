@@ -29,7 +29,8 @@ final class Confinement {
     <T> Future<T> run(Supplier<Future<T>> work) {
         Promise<T> result = vertx.getOrCreateContext().promise();
         try {
-            context.runOnContext(now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));
+            context.runOnContext(
+                    now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));
         } catch (RejectedExecutionException e) {
             return Future.failedFuture(new IllegalStateException("The Vert.x of this client is closed", e));
         }

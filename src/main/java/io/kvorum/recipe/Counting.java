@@ -39,13 +39,16 @@ final class Counting {
     private void send(String key, List<Change> changes) {
         waiting.put(key, new ArrayList<>());
         // Within a future, because the counter would wait for ever behind an update that has thrown.
-        Future.succeededFuture().compose(now -> client.update(key, value -> changed(key, value, changes))).onComplete(updated -> {
-            changes.forEach(change -> change.result.handle(updated.succeeded() ? change.ifWritten : updated.mapEmpty()));
-            List<Change> next = waiting.remove(key);
-            if (!next.isEmpty()) {
-                send(key, next);
-            }
-        });
+        Future.succeededFuture()
+                .compose(now -> client.update(key, value -> changed(key, value, changes)))
+                .onComplete(updated -> {
+                    changes.forEach(change ->
+                            change.result.handle(updated.succeeded() ? change.ifWritten : updated.mapEmpty()));
+                    List<Change> next = waiting.remove(key);
+                    if (!next.isEmpty()) {
+                        send(key, next);
+                    }
+                });
     }
 
     private static Value changed(String key, Value value, List<Change> changes) {
@@ -62,7 +65,9 @@ final class Counting {
             return Long.parseLong(new String(value.bytes(), UTF_8).strip());
         } catch (NumberFormatException e) {
             throw new IllegalStateException(
-                    "The key \"" + key + "\" holds no whole number of 64 bits; put one there, or delete it to count from 0", e);
+                    "The key \"" + key
+                            + "\" holds no whole number of 64 bits; put one there, or delete it to count from 0",
+                    e);
         }
     }
 

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  * a conditional write. As in Vert.x, an argument that cannot be stored is refused at once, by an exception.
  */
 final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
-    private static final Backoff BACKOFF = new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
+    private static final Backoff BACKOFF =
+            new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
     private static final int MOST_ATTEMPTS = 50;
 
     private final Vertx vertx;
@@ -47,7 +48,8 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<Void> put(K key, V value) {
-        return client.put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT).mapEmpty();
+        return client.put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT)
+                .mapEmpty();
     }
 
     @Override
@@ -57,7 +59,8 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<V> putIfAbsent(K key, V value) {
-        return swap(key, Objects::isNull, MapCodec.encode(value), PutOptions.DEFAULT).map(this::decode);
+        return swap(key, Objects::isNull, MapCodec.encode(value), PutOptions.DEFAULT)
+                .map(this::decode);
     }
 
     @Override
@@ -77,7 +80,8 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<V> replace(K key, V value) {
-        return swap(key, Objects::nonNull, MapCodec.encode(value), PutOptions.DEFAULT).map(this::decode);
+        return swap(key, Objects::nonNull, MapCodec.encode(value), PutOptions.DEFAULT)
+                .map(this::decode);
     }
 
     @Override
@@ -136,21 +140,28 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
      */
     private Future<Value> swap(K key, Predicate<Value> condition, Value next, PutOptions options) {
         String stored = stored(key);
-        return whileOvertaken(1, () -> client.get(stored, GetOptions.DEFAULT.linearizable()).compose(read -> {
-            Value found = read.found() ? read.value() : null;
-            if (!condition.test(found)) {
-                return Future.succeededFuture(found);
-            }
-            return next == null
-                    ? client.remove(stored, read.etag()).map(found)
-                    : client.put(stored, next, found == null ? options.ifAbsent() : options.ifMatch(read.etag())).map(found);
-        }));
+        return whileOvertaken(
+                1, () -> client.get(stored, GetOptions.DEFAULT.linearizable()).compose(read -> {
+                    Value found = read.found() ? read.value() : null;
+                    if (!condition.test(found)) {
+                        return Future.succeededFuture(found);
+                    }
+                    return next == null
+                            ? client.remove(stored, read.etag()).map(found)
+                            : client.put(
+                                            stored,
+                                            next,
+                                            found == null ? options.ifAbsent() : options.ifMatch(read.etag()))
+                                    .map(found);
+                }));
     }
 
     private Future<Value> whileOvertaken(int number, Supplier<Future<Value>> attempt) {
-        return attempt.get().recover(failure -> failure instanceof ConditionFailedException && number < MOST_ATTEMPTS
-                ? vertx.timer(BACKOFF.delayMillis(number)).compose(rested -> whileOvertaken(number + 1, attempt))
-                : Future.failedFuture(failure));
+        return attempt.get()
+                .recover(failure -> failure instanceof ConditionFailedException && number < MOST_ATTEMPTS
+                        ? vertx.timer(BACKOFF.delayMillis(number))
+                                .compose(rested -> whileOvertaken(number + 1, attempt))
+                        : Future.failedFuture(failure));
     }
 
     private static PutOptions ending(long ttlMillis) {

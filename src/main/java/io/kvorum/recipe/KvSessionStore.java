@@ -122,7 +122,8 @@ public final class KvSessionStore implements SessionStore {
     private static Value newest(GetResult read) {
         return !read.found() || read.siblings().stream().anyMatch(SiblingView::tombstone)
                 ? null
-                : Collections.max(read.siblings(), Comparator.comparing(SiblingView::timestamp)).value();
+                : Collections.max(read.siblings(), Comparator.comparing(SiblingView::timestamp))
+                        .value();
     }
 
     /**
@@ -134,7 +135,8 @@ public final class KvSessionStore implements SessionStore {
     public Future<Void> put(Session session) {
         return session instanceof KvSession ours
                 ? Future.succeededFuture(ours).compose(this::save)
-                : Future.failedFuture(new IllegalArgumentException("The session is from another store; use createSession of this one"));
+                : Future.failedFuture(new IllegalArgumentException(
+                        "The session is from another store; use createSession of this one"));
     }
 
     private Future<Void> save(KvSession session) {
@@ -152,8 +154,10 @@ public final class KvSessionStore implements SessionStore {
 
     /** Unlike a put, this undoes neither the change nor the logout of a request that ran at the same time. */
     private Future<Void> prolong(String key, Duration ttl) {
-        return client.expire(key, ttl).<Void>mapEmpty().recover(failure ->
-                failure instanceof KvClientException refusal && refusal.code().equals(Optional.of(FailureCode.NOT_FOUND))
+        return client.expire(key, ttl)
+                .<Void>mapEmpty()
+                .recover(failure -> failure instanceof KvClientException refusal
+                                && refusal.code().equals(Optional.of(FailureCode.NOT_FOUND))
                         ? Future.succeededFuture()
                         : Future.failedFuture(failure));
     }
@@ -163,11 +167,15 @@ public final class KvSessionStore implements SessionStore {
                 .compose(read -> {
                     Value found = newest(read);
                     // The new value is there already when an attempt of unknown outcome was applied.
-                    if (!Objects.equals(found, session.storedUnder(state.id())) && !state.value().equals(found)) {
+                    if (!Objects.equals(found, session.storedUnder(state.id()))
+                            && !state.value().equals(found)) {
                         throw new IllegalStateException("The session is not stored, because "
                                 + (found == null ? "it has ended" : "another request has changed it") + " meanwhile");
                     }
-                    return client.put(key, state.value(), PutOptions.DEFAULT.ttl(session.ttl()).context(read.context()));
+                    return client.put(
+                            key,
+                            state.value(),
+                            PutOptions.DEFAULT.ttl(session.ttl()).context(read.context()));
                 })
                 .map(written -> {
                     session.markStored(state);
@@ -211,7 +219,8 @@ public final class KvSessionStore implements SessionStore {
     /** An id is as good as a password, and keys show in lists, logs and backups. The hash also makes a valid key of any cookie. */
     private String key(String id) {
         try {
-            return namespace.key(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(id.getBytes(UTF_8))));
+            return namespace.key(HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(id.getBytes(UTF_8))));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every Java has SHA-256", e);
         }

@@ -35,7 +35,8 @@ public final class KvSharedData implements SharedData {
         Clock clock = new SystemClock();
         this.vertx = vertx;
         this.confinement = new Confinement(vertx);
-        this.loop = new Loop(client, clock, new VertxScheduler(vertx, confinement.context(), clock), new SecureEntropy());
+        this.loop =
+                new Loop(client, clock, new VertxScheduler(vertx, confinement.context(), clock), new SecureEntropy());
         this.counting = new Counting(client);
         this.lockOptions = lockOptions;
     }
@@ -47,7 +48,8 @@ public final class KvSharedData implements SharedData {
 
     /** As {@link #create(Vertx, KvClient)}, with the options of locks that are taken without any. */
     public static KvSharedData create(Vertx vertx, KvClient client, LockOptions lockOptions) {
-        return new KvSharedData(vertx, Objects.requireNonNull(client, "client"), Objects.requireNonNull(lockOptions, "lockOptions"));
+        return new KvSharedData(
+                vertx, Objects.requireNonNull(client, "client"), Objects.requireNonNull(lockOptions, "lockOptions"));
     }
 
     /** Shared data for a program that has no Vert.x. {@link KvConnection#await} waits for its futures. */
@@ -67,7 +69,8 @@ public final class KvSharedData implements SharedData {
      */
     public Future<KvLock> lock(String name, LockOptions options) {
         Objects.requireNonNull(name, "name");
-        return confinement.run(() -> new Acquisition(loop, name, options).run().map(lease -> new KvLock(confinement, name, lease)));
+        return confinement.run(
+                () -> new Acquisition(loop, name, options).run().map(lease -> new KvLock(confinement, name, lease)));
     }
 
     @Override
@@ -84,7 +87,8 @@ public final class KvSharedData implements SharedData {
     @Override
     public Future<Counter> getCounter(String name) {
         String key = "counter:" + Objects.requireNonNull(name, "name");
-        return Future.succeededFuture(new KvCounter(function -> confinement.run(() -> counting.getAndUpdate(key, function))));
+        return Future.succeededFuture(
+                new KvCounter(function -> confinement.run(() -> counting.getAndUpdate(key, function))));
     }
 
     /** A map, whose entries are the keys {@code map:NAME:KEY}. It refuses objects that only Java serialization could store. */

@@ -62,7 +62,8 @@ final class Lease {
     synchronized void keep() {
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - loop.clock().nanoTime());
         expiry.cancel();
-        expiry = loop.scheduler().after(Math.max(0, leftMillis), () -> lose("The lease was not renewed in time" + trouble));
+        expiry = loop.scheduler()
+                .after(Math.max(0, leftMillis), () -> lose("The lease was not renewed in time" + trouble));
         renewal = loop.scheduler().after(Math.max(0, leftMillis - length.toMillis() * 2 / 3), () -> renew(1));
     }
 

@@ -69,7 +69,8 @@ final class LockKey {
     Future<Void> free(String etag) {
         return client.remove(key, etag)
                 .<Void>mapEmpty()
-                .recover(failure -> failure instanceof ConditionFailedException ? free() : Future.failedFuture(failure));
+                .recover(
+                        failure -> failure instanceof ConditionFailedException ? free() : Future.failedFuture(failure));
     }
 
     /**

@@ -90,8 +90,9 @@ public final class LockOptions {
 
     private static Duration within(String what, Duration time, Duration least) {
         if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("The " + what + " of a lock is " + least.toSeconds() + "s to 365d, found "
-                    + time.toString().substring("PT".length()).toLowerCase(Locale.ROOT));
+            throw new IllegalArgumentException(
+                    "The " + what + " of a lock is " + least.toSeconds() + "s to 365d, found "
+                            + time.toString().substring("PT".length()).toLowerCase(Locale.ROOT));
         }
         return time;
     }

@@ -100,11 +100,12 @@ final class MapCodec {
         return switch (type) {
             case BYTES -> value.bytes();
             case OBJECT -> decodeObject(Buffer.buffer(value.bytes()));
-            default -> SCALARS.stream()
-                    .filter(scalar -> type.equals(TYPE + scalar.tag()))
-                    .findFirst()
-                    .map(scalar -> scalar.parser().apply(value.asText()))
-                    .orElseGet(() -> Buffer.buffer(value.bytes()));
+            default ->
+                SCALARS.stream()
+                        .filter(scalar -> type.equals(TYPE + scalar.tag()))
+                        .findFirst()
+                        .map(scalar -> scalar.parser().apply(value.asText()))
+                        .orElseGet(() -> Buffer.buffer(value.bytes()));
         };
     }
 
@@ -117,8 +118,8 @@ final class MapCodec {
         return SCALARS.stream()
                 .filter(scalar -> scalar.type().isInstance(object))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        expected + ", found " + (object == null ? "null" : object.getClass().getName())))
+                .orElseThrow(() -> new IllegalArgumentException(expected + ", found "
+                        + (object == null ? "null" : object.getClass().getName())))
                 .tag();
     }
 
@@ -134,7 +135,8 @@ final class MapCodec {
 
     private static Object decodeObject(Buffer buffer) {
         int end = Short.BYTES + buffer.getUnsignedShort(0);
-        ClassLoader loader = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(), MapCodec.class.getClassLoader());
+        ClassLoader loader = Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), MapCodec.class.getClassLoader());
         ClusterSerializable object = instantiate(buffer.getString(Short.BYTES, end), loader);
         object.readFromBuffer(end, buffer);
         return object;
@@ -143,11 +145,15 @@ final class MapCodec {
     private static ClusterSerializable instantiate(String name, ClassLoader loader) {
         try {
             // No code of the class runs before it is known to be meant for this.
-            return Class.forName(name, false, loader).asSubclass(ClusterSerializable.class).getConstructor().newInstance();
+            return Class.forName(name, false, loader)
+                    .asSubclass(ClusterSerializable.class)
+                    .getConstructor()
+                    .newInstance();
         } catch (ReflectiveOperationException | ClassCastException e) {
             throw new IllegalArgumentException(
                     "The class " + Json.encode(name) + " of a map's value must be on the class path, public and"
-                            + " ClusterSerializable, with a public constructor without parameters", e);
+                            + " ClusterSerializable, with a public constructor without parameters",
+                    e);
         }
     }
 }

@@ -38,11 +38,14 @@ final class Namespace {
 
     Future<List<KeyEntry>> entries(boolean values) {
         List<KeyEntry> all = new ArrayList<>();
-        return eachPage(values, page -> Future.succeededFuture(all.addAll(page))).map(all);
+        return eachPage(values, page -> Future.succeededFuture(all.addAll(page)))
+                .map(all);
     }
 
     Future<Void> clear() {
-        return eachPage(false, page -> client.batch(page.stream().map(entry -> BatchRequest.delete(entry.key())).toList())
+        return eachPage(false, page -> client.batch(page.stream()
+                        .map(entry -> BatchRequest.delete(entry.key()))
+                        .toList())
                 .map(outcomes -> outcomes.stream().map(BatchOutcome::deleted).toList()));
     }
 

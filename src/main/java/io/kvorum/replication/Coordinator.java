@@ -42,7 +42,12 @@ public final class Coordinator {
     private final Rounds rounds;
 
     /** @param ring the ring of the topology in force */
-    public Coordinator(ReplicationSettings settings, ReplicationPorts ports, Supplier<Ring> ring, Hints hints, RoundPorts roundPorts) {
+    public Coordinator(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Supplier<Ring> ring,
+            Hints hints,
+            RoundPorts roundPorts) {
         this.settings = settings;
         this.ports = ports;
         this.ring = ring;
@@ -77,9 +82,10 @@ public final class Coordinator {
             }
             requireReachable(replicas, required);
             if (request.changesEnd()) {
-                return seen(request).compose(seen -> settings.goesByRounds(seen.versioned())
-                        ? inRounds(request, replicas, required)
-                        : toReplicas(repeating(request, seen), replicas, required, asOf));
+                return seen(request)
+                        .compose(seen -> settings.goesByRounds(seen.versioned())
+                                ? inRounds(request, replicas, required)
+                                : toReplicas(repeating(request, seen), replicas, required, asOf));
             }
             return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
                     ? readFirst(request).compose(seen -> toReplicas(seen, replicas, required, asOf))
@@ -133,7 +139,8 @@ public final class Coordinator {
             Sibling sent = write.leftToRounds();
             return sent != null
                     ? rounds.finish(request, required, sent)
-                    : deleteThroughOthers(request, replicas, failure).compose(deleted -> onReplicasInForce(request, asOf, deleted));
+                    : deleteThroughOthers(request, replicas, failure)
+                            .compose(deleted -> onReplicasInForce(request, asOf, deleted));
         });
     }
 
@@ -148,7 +155,9 @@ public final class Coordinator {
         }
         // The home may have failed meanwhile.
         return rounds.writeInBorrowedTurn(request, required, home)
-                .compose(written -> written != null ? Future.succeededFuture(written) : forwardHome(request, home(replicas), required));
+                .compose(written -> written != null
+                        ? Future.succeededFuture(written)
+                        : forwardHome(request, home(replicas), required));
     }
 
     private Future<WriteAnswer> forwardHome(WriteRequest request, String home, int required) {
@@ -156,8 +165,11 @@ public final class Coordinator {
             return rounds.write(request, required);
         }
         ports.listener().forwarded(home);
-        return ports.replicas().forward(home, request).recover(failure ->
-                ReplicaFailures.isForAnother(failure) && !ReplicaFailures.is(failure, FailureCode.OVERLOADED) && ports.millisUntil(request.deadlineNanos()) >= LEAST_MILLIS
+        return ports.replicas()
+                .forward(home, request)
+                .recover(failure -> ReplicaFailures.isForAnother(failure)
+                                && !ReplicaFailures.is(failure, FailureCode.OVERLOADED)
+                                && ports.millisUntil(request.deadlineNanos()) >= LEAST_MILLIS
                         ? rounds.write(request, required)
                         : Future.failedFuture(failure));
     }
@@ -211,13 +223,17 @@ public final class Coordinator {
 
     /** Reads under R replicas; fails with {@link KvorumException} when too few answered before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
-        return ended(Kind.READ, request.deadlineNanos(), () -> request.isLinearizable() ? readInRounds(request) : readFromReplicas(request, true));
+        return ended(
+                Kind.READ,
+                request.deadlineNanos(),
+                () -> request.isLinearizable() ? readInRounds(request) : readFromReplicas(request, true));
     }
 
     private Future<ReadAnswer> readInRounds(ReadRequest request) {
         rounds.requirePossible();
         requireTime(request.deadlineNanos());
-        String home = home(ring.get().preferenceList(request.key(), settings.spec().n()));
+        String home =
+                home(ring.get().preferenceList(request.key(), settings.spec().n()));
         return rounds.read(request.key(), home, request.deadlineNanos());
     }
 
@@ -251,7 +267,8 @@ public final class Coordinator {
                     }
                     // The replicas that answered may be none any more, and newer writes have gone to others.
                     return replicasIfMoved(request.key(), asOf, ring.get()) == null
-                            ? Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()))
+                            ? Future.succeededFuture(
+                                    answer.shownAt(ports.clock().wallMillis()))
                             : readFromReplicas(request, heedsPromises);
                 });
     }

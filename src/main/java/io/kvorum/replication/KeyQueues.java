@@ -26,7 +26,8 @@ public final class KeyQueues {
 
     /** Does the work when the key's earlier requests have ended; fails with OVERLOADED when that leaves too little time. */
     <T> Future<T> inTurn(String key, long deadlineNanos, Supplier<Future<T>> work) {
-        return turn(key, deadlineNanos).compose(come -> Coordinator.guarded(work).onComplete(ended -> leave(key)));
+        return turn(key, deadlineNanos)
+                .compose(come -> Coordinator.guarded(work).onComplete(ended -> leave(key)));
     }
 
     /** Gives another node the key's turn for so long at the most, unless somebody has it; says whether it did. */
@@ -58,7 +59,8 @@ public final class KeyQueues {
         Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos) * 3 / 4, () -> {
             queue.remove(turn);
             turn.tryFail(new KvorumException(
-                    FailureCode.OVERLOADED, "Earlier requests of this key took too long, and they go one at a time; try again later"));
+                    FailureCode.OVERLOADED,
+                    "Earlier requests of this key took too long, and they go one at a time; try again later"));
         });
         return turn.future().onSuccess(come -> alarm.cancel());
     }

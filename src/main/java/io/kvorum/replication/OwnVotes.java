@@ -43,7 +43,10 @@ public final class OwnVotes {
             List<Vote> votes = new ArrayList<>(steps.size());
             int next = 0;
             for (int i = 0; i < steps.size(); i++) {
-                votes.add(refusals.get(i) == null ? taken(steps.get(i), taken.get(next++)) : Vote.failed(refusals.get(i)));
+                votes.add(
+                        refusals.get(i) == null
+                                ? taken(steps.get(i), taken.get(next++))
+                                : Vote.failed(refusals.get(i)));
             }
             return votes;
         });

@@ -84,7 +84,11 @@ final class Proposal {
             repeated = request.changesEnd() ? last.dot() : null;
             Value value = repeated == null ? request.value() : last.value();
             Attributes beside = repeated == null ? request.attributes() : last.attributes();
-            own = new Sibling(dot, round, value, request.expiry() == null ? beside : request.expiry().beside(beside, nowMillis));
+            own = new Sibling(
+                    dot,
+                    round,
+                    value,
+                    request.expiry() == null ? beside : request.expiry().beside(beside, nowMillis));
         } else if (repeated != null && !repeated.equals(last.dot())) {
             throw crossed();
         }

@@ -1,8 +1,8 @@
 package io.kvorum.replication;
 
-import io.kvorum.version.Versioned;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Versioned;
 import java.util.function.LongSupplier;
 
 /**

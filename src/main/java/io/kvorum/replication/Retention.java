@@ -44,7 +44,8 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
                 && !holdsValue(record, wallMillis)
                 && record.versioned()
                         .attributes()
-                        .without(Attribute.NEEDED_UNTIL).without(Attribute.PROMISED)
+                        .without(Attribute.NEEDED_UNTIL)
+                        .without(Attribute.PROMISED)
                         .isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import java.util.Comparator;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -18,6 +17,7 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -46,7 +46,8 @@ final class RoundCoordination {
     private String obstacle = "too few replicas answered in time";
 
     /** What all rounds of one coordinator have in common. */
-    record Shared(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, HybridClock time) {
+    record Shared(
+            ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, HybridClock time) {
         int majority() {
             return QuorumLevel.QUORUM.resolve(settings.spec().n());
         }
@@ -86,7 +87,8 @@ final class RoundCoordination {
     }
 
     private Future<ReadAnswer> start(Runnable first) {
-        Scheduler.Cancellable deadline = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> giveUp(unavailable()));
+        Scheduler.Cancellable deadline =
+                ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> giveUp(unavailable()));
         guarded(() -> attempt(first));
         return answer.future().onComplete(ended -> deadline.cancel());
     }
@@ -111,7 +113,9 @@ final class RoundCoordination {
 
     private void look(Runnable unsettled) {
         ask(Step.look(electorate.list(), key), shared.majority(), () -> look(unsettled), votes -> {
-            if (votes.isSettled() && outlastsChanges(votes.merged()) && !proposal.changes(votes.merged().last())) {
+            if (votes.isSettled()
+                    && outlastsChanges(votes.merged())
+                    && !proposal.changes(votes.merged().last())) {
                 end(votes.merged(), votes);
             } else {
                 shared.time().observe(votes.merged().latest());
@@ -127,7 +131,10 @@ final class RoundCoordination {
 
     private void reserve() {
         HybridTimestamp round = shared.time().tick(floor);
-        ask(Step.reserve(electorate.list(), key, round), shared.majority(), this::reserve,
+        ask(
+                Step.reserve(electorate.list(), key, round),
+                shared.majority(),
+                this::reserve,
                 votes -> write(proposal.next(votes.merged(), round, votes.nowMillis())));
     }
 
@@ -142,20 +149,26 @@ final class RoundCoordination {
 
     private void ask(Step step, int required, Runnable retry, Consumer<VoteTally> met) {
         List<String> asked = lender == null ? electorate.nodes() : leastMajority();
-        VoteTally votes = new VoteTally(asked, required, ports.clock().wallMillis(), settings.retention().maxSkewMillis());
+        VoteTally votes = new VoteTally(
+                asked,
+                required,
+                ports.clock().wallMillis(),
+                settings.retention().maxSkewMillis());
         tally = votes;
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         for (String node : asked) {
-            shared.rounds().vote(node, node.equals(lender) ? step.borrowingTurn() : step, until).onComplete((said, failure) -> {
-                Vote vote = failure == null ? said : Vote.failed(failure);
-                note(node, step, vote);
-                if (tally == votes) {
-                    guarded(() -> {
-                        votes.count(node, vote);
-                        judge(step, votes, retry, met);
+            shared.rounds()
+                    .vote(node, node.equals(lender) ? step.borrowingTurn() : step, until)
+                    .onComplete((said, failure) -> {
+                        Vote vote = failure == null ? said : Vote.failed(failure);
+                        note(node, step, vote);
+                        if (tally == votes) {
+                            guarded(() -> {
+                                votes.count(node, vote);
+                                judge(step, votes, retry, met);
+                            });
+                        }
                     });
-                }
-            });
         }
     }
 
@@ -230,7 +243,8 @@ final class RoundCoordination {
     }
 
     private void end(Versioned state, VoteTally votes) {
-        Evidence evidence = new Evidence(settings.spec().n(), votes.required(), electorate.nodes().size(), votes.agreed(), true);
+        Evidence evidence = new Evidence(
+                settings.spec().n(), votes.required(), electorate.nodes().size(), votes.agreed(), true);
         answer.tryComplete(new ReadAnswer(key, state, evidence));
     }
 
@@ -239,6 +253,7 @@ final class RoundCoordination {
     }
 
     private void giveUp(KvorumException why) {
-        answer.tryFail(proposal.mayBeWritten() ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
+        answer.tryFail(
+                proposal.mayBeWritten() ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
     }
 }

@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import java.util.concurrent.TimeUnit;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -16,6 +15,7 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
@@ -28,15 +28,19 @@ final class Rounds {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LargeReads largeReads;
-    
 
-    Rounds(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, LargeReads largeReads) {
-        HybridClock time = new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
+    Rounds(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            RoundPorts rounds,
+            Hints hints,
+            LargeReads largeReads) {
+        HybridClock time =
+                new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
         this.shared = new RoundCoordination.Shared(settings, ports, rounds, hints, time);
         this.settings = settings;
         this.ports = ports;
         this.largeReads = largeReads;
-        
     }
 
     /** @throws KvorumException NEEDS_LWW when a key may have several values */
@@ -49,13 +53,12 @@ final class Rounds {
         }
     }
 
-    
-
     /** Writes if the request's conditions hold, on a majority and at least {@code w} replicas. */
     Future<WriteAnswer> write(WriteRequest request, int w) {
-        
+
         // Dots are minted in turn: a later one of this actor would cover those that still wait.
-        return inTurn(request.key(), request.deadlineNanos(), own -> shared.rounds().mintDot(request.key())
+        return inTurn(request.key(), request.deadlineNanos(), own -> shared.rounds()
+                .mintDot(request.key())
                 .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own)));
     }
 
@@ -82,16 +85,23 @@ final class Rounds {
     }
 
     private static HybridTimestamp seen(WriteRequest request) {
-        return request.context() == null ? HybridTimestamp.ZERO : request.context().timestamp();
+        return request.context() == null
+                ? HybridTimestamp.ZERO
+                : request.context().timestamp();
     }
 
     /** Completes a plain write that too few replicas took because the key is reserved. Some may hold it, whatever fails here. */
     Future<WriteAnswer> finish(WriteRequest request, int w, Sibling sent) {
-        return inTurn(request.key(), request.deadlineNanos(), own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own))
-                .recover(failure -> Future.failedFuture(new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
+        return inTurn(
+                        request.key(),
+                        request.deadlineNanos(),
+                        own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own))
+                .recover(failure -> Future.failedFuture(
+                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
     }
 
-    private Future<WriteAnswer> write(WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
+    private Future<WriteAnswer> write(
+            WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
         return new RoundCoordination(request.key(), proposal, w, deadlineOf(request), shared)
                 .run(above, !proposal.changes(own.last()))
                 .map(decided -> answer(request, proposal, decided));
@@ -100,12 +110,12 @@ final class Rounds {
     /** @throws KvorumException when the key stays as it was */
     private static WriteAnswer answer(WriteRequest request, Proposal proposal, ReadAnswer decided) {
         Versioned state = decided.versioned();
-                    if (!proposal.standsIn(state)) {
-                        throw request.holdsFor(AnswerJson.onlyValue(state))
-                                ? AnswerJson.notFound(decided, decided.contextOrNull())
-                                : AnswerJson.conditionFailed(decided);
-                    }
-                    return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
+        if (!proposal.standsIn(state)) {
+            throw request.holdsFor(AnswerJson.onlyValue(state))
+                    ? AnswerJson.notFound(decided, decided.contextOrNull())
+                    : AnswerJson.conditionFailed(decided);
+        }
+        return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
     }
 
     /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
@@ -121,16 +131,19 @@ final class Rounds {
      * @param home the node at which the key's rounds queue
      */
     Future<ReadAnswer> read(String key, String home, long deadlineNanos) {
-        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look()).compose(settled -> {
-            if (settled != null) {
-                return Future.succeededFuture(settled);
-            }
-            if (home.equals(settings.self())) {
-                return readHere(key, deadlineNanos);
-            }
-            long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
-            return shared.rounds().forwardRead(home, key, halfTime).recover(failure -> readHere(key, deadlineNanos));
-        });
+        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look())
+                .compose(settled -> {
+                    if (settled != null) {
+                        return Future.succeededFuture(settled);
+                    }
+                    if (home.equals(settings.self())) {
+                        return readHere(key, deadlineNanos);
+                    }
+                    long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
+                    return shared.rounds()
+                            .forwardRead(home, key, halfTime)
+                            .recover(failure -> readHere(key, deadlineNanos));
+                });
     }
 
     /** Reads linearizably, in turn with the writes that this node coordinates. */
@@ -153,14 +166,20 @@ final class Rounds {
 
     /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */
     private <T> Future<T> withMemory(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return ports.replicas().look(key, Record.SMALL_BYTES, false, deadlineNanos).otherwise(Replicas.Look.UNKNOWN).compose(look -> {
-            Versioned own = look.record() == null ? Versioned.empty() : look.record().versioned();
-            shared.time().observe(own.latest());
-            return look.heldBack() == 0
-                    ? work.apply(own)
-                    : memory(look.heldBack(), deadlineNanos)
-                            .compose(taken -> Coordinator.guarded(() -> work.apply(own)).onComplete(ended -> largeReads.leave(taken)));
-        });
+        return ports.replicas()
+                .look(key, Record.SMALL_BYTES, false, deadlineNanos)
+                .otherwise(Replicas.Look.UNKNOWN)
+                .compose(look -> {
+                    Versioned own = look.record() == null
+                            ? Versioned.empty()
+                            : look.record().versioned();
+                    shared.time().observe(own.latest());
+                    return look.heldBack() == 0
+                            ? work.apply(own)
+                            : memory(look.heldBack(), deadlineNanos)
+                                    .compose(taken -> Coordinator.guarded(() -> work.apply(own))
+                                            .onComplete(ended -> largeReads.leave(taken)));
+                });
     }
 
     private Future<Long> memory(long lineBytes, long deadlineNanos) {

@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.version.Sibling;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
@@ -12,6 +11,7 @@ import io.kvorum.request.Evidence;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -61,7 +61,9 @@ final class WriteCoordination {
      * the end is never completed: it would bring back the value that it read.
      */
     Sibling leftToRounds() {
-        return reserved && request.repeated() == null ? minted.record().versioned().last() : null;
+        return reserved && request.repeated() == null
+                ? minted.record().versioned().last()
+                : null;
     }
 
     private void fanOut(Minted written) {

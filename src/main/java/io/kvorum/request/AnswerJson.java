@@ -213,7 +213,8 @@ public final class AnswerJson {
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
         byte[] evidence = shown(answer.evidence(), ACKED, ACKED_BY).asUnquotedUTF8();
-        byte[] plain = PlainAnswer.lineOrNull(answer.key(), answer.versioned(), returnBody, answer.timestamp(), context, evidence);
+        byte[] plain = PlainAnswer.lineOrNull(
+                answer.key(), answer.versioned(), returnBody, answer.timestamp(), context, evidence);
         return plain != null ? plain : write(answer, context, null, returnBody, false);
     }
 

@@ -25,8 +25,8 @@ public record ETags(List<String> tags) {
     private static final int MOST_SHOWN = 200;
 
     /** One element of a list with the commas around it. The tag is group 1 if it has quotes, else group 2. */
-    private static final Pattern ELEMENT = Pattern.compile(
-            "[\\s,]*+(?:[Ww]/)?(?:\"([!#-~]{1,128})\"|(\\*|[\\w.@:-]{1,128}))\\s*+(?:,[\\s,]*+|\\z)");
+    private static final Pattern ELEMENT =
+            Pattern.compile("[\\s,]*+(?:[Ww]/)?(?:\"([!#-~]{1,128})\"|(\\*|[\\w.@:-]{1,128}))\\s*+(?:,[\\s,]*+|\\z)");
 
     /** Some proxies append the name of their compression to a tag. */
     private static final Pattern DOT = Pattern.compile("([\\w.@-]++:\\d++)(?:-(?:gzip|deflate|br|zstd))?");

@@ -28,7 +28,13 @@ final class PlainAnswer {
      *
      * @param evidence as JSON
      */
-    static byte[] lineOrNull(String key, Versioned state, boolean showsValue, HybridTimestamp timestamp, String context, byte[] evidence) {
+    static byte[] lineOrNull(
+            String key,
+            Versioned state,
+            boolean showsValue,
+            HybridTimestamp timestamp,
+            String context,
+            byte[] evidence) {
         Sibling only = state.last();
         if (state.siblings().size() != 1 || only.isTombstone() || only.expiresMillis() != Expiry.NEVER_MILLIS) {
             return null;

@@ -222,8 +222,22 @@ public final class RequestFields {
     private static final List<RequestField<?>> SUBJECT = List.of(KEY, VALUE, VALUE_BASE64, CONTENT_TYPE);
 
     /** All else, which travels as {@link RequestOptions}. */
-    private static final List<RequestField<?>> OPTIONS =
-            List.of(CONTEXT, IF_MATCH, IF_NONE_MATCH, TTL, EXPIRES, W, R, TIMEOUT, RETURN_BODY, RAW, PREFIX, AFTER, LIMIT, VALUES, COUNT);
+    private static final List<RequestField<?>> OPTIONS = List.of(
+            CONTEXT,
+            IF_MATCH,
+            IF_NONE_MATCH,
+            TTL,
+            EXPIRES,
+            W,
+            R,
+            TIMEOUT,
+            RETURN_BODY,
+            RAW,
+            PREFIX,
+            AFTER,
+            LIMIT,
+            VALUES,
+            COUNT);
 
     private static final List<RequestField<?>> ALL =
             Stream.concat(SUBJECT.stream(), OPTIONS.stream()).toList();

@@ -197,7 +197,8 @@ public final class RequestRules {
         if (isLinearizable(text)) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    "\"" + name + "\" cannot be linearizable, which is for reads; a write is linearizable when it has the"
+                    "\"" + name
+                            + "\" cannot be linearizable, which is for reads; a write is linearizable when it has the"
                             + " condition If-Match or If-None-Match");
         }
         try {

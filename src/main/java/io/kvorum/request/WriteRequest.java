@@ -154,7 +154,9 @@ public record WriteRequest(
 
     /** The request as the client made it, before it {@link #repeating repeated} a value. */
     public WriteRequest asAsked() {
-        return repeated == null ? this : changingEnd(key, options.without(RequestFields.CONTEXT), deadlineNanos, forwarded);
+        return repeated == null
+                ? this
+                : changingEnd(key, options.without(RequestFields.CONTEXT), deadlineNanos, forwarded);
     }
 
     /** The same request of a client that has seen this; as it is when there was nothing to see. */

@@ -24,15 +24,21 @@ public final class KeyRanges {
     /** The keys of which the node is one of {@code n} replicas. */
     public static KeyRanges of(Ring ring, String node, int n) {
         long[] starts = LongStream.concat(
-                        LongStream.of(0, KeyHash.POSITIONS), ring.tokens().stream().mapToLong(token -> token.position() + 1))
+                        LongStream.of(0, KeyHash.POSITIONS),
+                        ring.tokens().stream().mapToLong(token -> token.position() + 1))
                 .toArray();
         return where(starts, at -> at < KeyHash.POSITIONS && ring.at(at, n).contains(node));
     }
 
     /** The keys that are in {@code least} of these sets or more. */
     public static KeyRanges inAtLeast(int least, Collection<KeyRanges> sets) {
-        long[] starts = sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
-        return least == 0 ? ALL : where(starts, at -> sets.stream().filter(set -> set.contains(at)).count() >= least);
+        long[] starts =
+                sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
+        return least == 0
+                ? ALL
+                : where(
+                        starts,
+                        at -> sets.stream().filter(set -> set.contains(at)).count() >= least);
     }
 
     /** @param starts all positions at which the test may come out otherwise than just before */
@@ -57,7 +63,8 @@ public final class KeyRanges {
     }
 
     public KeyRanges minus(KeyRanges other) {
-        long[] starts = LongStream.concat(Arrays.stream(borders), Arrays.stream(other.borders)).toArray();
+        long[] starts = LongStream.concat(Arrays.stream(borders), Arrays.stream(other.borders))
+                .toArray();
         return where(starts, at -> contains(at) && !other.contains(at));
     }
 
@@ -84,7 +91,9 @@ public final class KeyRanges {
         if (text.isEmpty()) {
             return NONE;
         }
-        long[] borders = Arrays.stream(text.split("[-,]", -1)).mapToLong(WholeNumber::parse).toArray();
+        long[] borders = Arrays.stream(text.split("[-,]", -1))
+                .mapToLong(WholeNumber::parse)
+                .toArray();
         KeyRanges ranges = new KeyRanges(borders);
         if (borders.length % 2 == 1
                 || borders[0] < 0

@@ -1,6 +1,5 @@
 package io.kvorum.storage;
 
-import io.kvorum.version.Sibling;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.table.MemorySettings;
@@ -8,6 +7,7 @@ import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
+import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.Map;
 
@@ -74,7 +74,9 @@ final class RecordLimits {
     }
 
     static KvorumException reserved(Versioned held) {
-        return new KvorumException(FailureCode.KEY_RESERVED, "The key is promised to the round " + held.promised() + ", so a round must write it");
+        return new KvorumException(
+                FailureCode.KEY_RESERVED,
+                "The key is promised to the round " + held.promised() + ", so a round must write it");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
@@ -146,7 +148,9 @@ final class RecordLimits {
     /** The same for a round, which may only give the value that is there another timestamp. */
     static boolean addsValueInRound(Versioned before, Versioned after) {
         Sibling last = after.last();
-        return last != null && !last.isTombstone() && (before.last() == null || !before.last().dot().equals(last.dot()));
+        return last != null
+                && !last.isTombstone()
+                && (before.last() == null || !before.last().dot().equals(last.dot()));
     }
 
     private static long valueBytes(Record record) {

@@ -250,7 +250,8 @@ public final class StorageEngine {
         if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
             return new PendingVote(Vote.overtakenBy(before.latest()), 0);
         }
-        Versioned after = written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
+        Versioned after =
+                written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
         Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
         limits.requireKnownForm(record, identity.level());
         limits.requireNoSkew("The round", after.promised(), before, time);

@@ -1,6 +1,5 @@
 package io.kvorum.version;
 
-
 /**
  * What a replica may do with a key in a round, and once the key is reserved. This is the acceptor of CASPaxos, with
  * timestamps as ballots.
@@ -20,7 +19,8 @@ public final class Acceptor {
 
     /** The state of a reserved key after a record came outside of a round. Its promise is taken over in any case. */
     public static Versioned afterCopy(Versioned held, Versioned copy) {
-        // The context of an older plain write stays out: its coordinator tries again in a round, unless its dot is covered.
+        // The context of an older plain write stays out: its coordinator tries again in a round, unless its dot is
+        // covered.
         boolean merges = copy.isLaterThan(held) ? keepsPromise(held, copy.last()) : copy.isReserved();
         return merges ? held.merge(copy, ConflictPolicy.LWW) : held.promising(copy.promised());
     }

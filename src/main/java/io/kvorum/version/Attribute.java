@@ -1,6 +1,7 @@
 package io.kvorum.version;
 
 import java.nio.charset.StandardCharsets;
+
 /**
  * What may stand beside a value or beside a key, one row for each thing that this build knows. A new one needs its row here, and
  * those who write and ask for it: all forms of a record carry {@link Attributes} that they do not know.
@@ -28,7 +29,7 @@ public enum Attribute {
     ROUND("round", Level.CONDITIONAL_WRITES);
 
     private final String field;
-    
+
     @SuppressWarnings("ImmutableEnumChecker") // never modified
     private final byte[] fieldBytes;
 

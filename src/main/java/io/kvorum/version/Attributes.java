@@ -245,7 +245,8 @@ public final class Attributes {
     private boolean isOnly(Attribute attribute) {
         byte[] name = attribute.fieldBytes();
         int text = textOf(name, fields, 0, fields.length);
-        return text == name.length + ",\"\":\"".length() && ByteScan.plainEnd(fields, text, fields.length) == fields.length - 1;
+        return text == name.length + ",\"\":\"".length()
+                && ByteScan.plainEnd(fields, text, fields.length) == fields.length - 1;
     }
 
     /**

@@ -10,7 +10,8 @@ public enum Level {
     RELEASED(1, "What the first released build reads and writes"),
     ATTRIBUTES(2, "Records carry attributes, beside a value and beside a key, also such as a reader does not know"),
     LISTS_AND_EXPIRY(3, "Nodes list their keys in order, values end by themselves, and a value can be a JSON document"),
-    CONDITIONAL_WRITES(4, "Replicas promise and vote in rounds, which conditional writes and linearizable reads consist of");
+    CONDITIONAL_WRITES(
+            4, "Replicas promise and vote in rounds, which conditional writes and linearizable reads consist of");
 
     private final int number;
     private final String added;

@@ -142,12 +142,16 @@ public final class Versioned {
             return this;
         }
         // A reserved key is kept as long as a tombstone, whatever it replaced.
-        return new Versioned(context, siblings, attributes.without(Attribute.NEEDED_UNTIL).with(Attribute.PROMISED, round.toString()));
+        return new Versioned(
+                context,
+                siblings,
+                attributes.without(Attribute.NEEDED_UNTIL).with(Attribute.PROMISED, round.toString()));
     }
 
     /** What the round of this timestamp writes after it found this state: a new sibling, or once more the one that is there. */
     public Versioned afterRound(HybridTimestamp round, Sibling next) {
-        return new Versioned(context.join(VectorClock.of(next.dot())), List.of(next.inRound(round)), attributes).promising(round);
+        return new Versioned(context.join(VectorClock.of(next.dot())), List.of(next.inRound(round)), attributes)
+                .promising(round);
     }
 
     /** Whether a value has ended at this time, which nobody is shown any more. */
@@ -290,7 +294,10 @@ public final class Versioned {
 
     /** Whether each has seen the other's only sibling. Rounds may leave such states to a cluster that keeps siblings later. */
     private boolean crosses(Versioned other) {
-        return siblings.size() == 1 && other.siblings.size() == 1 && context.covers(other.last().dot()) && other.context.covers(last().dot());
+        return siblings.size() == 1
+                && other.siblings.size() == 1
+                && context.covers(other.last().dot())
+                && other.context.covers(last().dot());
     }
 
     /** Whether the other state adds nothing to this one. */

@@ -133,9 +133,12 @@ class ClusterCommandsTest extends CliTest {
     @Test
     void status_says_once_what_conditional_writes_wait_for() {
         JsonObject status = members.copy();
-        status.getJsonArray("nodes").forEach(member -> ((JsonObject) member).put("voting", new JsonObject().put("detail", "Start node3")));
+        status.getJsonArray("nodes")
+                .forEach(member -> ((JsonObject) member).put("voting", new JsonObject().put("detail", "Start node3")));
         node.route("GET /cluster/status", 200, status);
-        assertThat(run("cluster", "status").succeeded().lines()).hasSize(5).endsWith("Conditional writes wait at node1, node-two. Start node3");
+        assertThat(run("cluster", "status").succeeded().lines())
+                .hasSize(5)
+                .endsWith("Conditional writes wait at node1, node-two. Start node3");
     }
 
     @Test

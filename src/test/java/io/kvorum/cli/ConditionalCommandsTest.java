@@ -16,17 +16,25 @@ class ConditionalCommandsTest extends CliTest {
             nodes.with("quorum.timeoutMs=20000").start(1);
             Map<String, String> env = Map.of("KVORUM_SERVER", nodes.address("node1"));
             run(env, "put", "k", "one", "--if-absent").succeeded();
-            String first = run(env, "get", "k", "-o", "etag", "--r", "linearizable").succeeded().out().strip();
-            assertThat(run(env, "put", "k", "two", "--if-absent").failed(4, "precondition_failed").err())
+            String first = run(env, "get", "k", "-o", "etag", "--r", "linearizable")
+                    .succeeded()
+                    .out()
+                    .strip();
+            assertThat(run(env, "put", "k", "two", "--if-absent")
+                            .failed(4, "precondition_failed")
+                            .err())
                     .contains(first);
 
-            Outcome replaced = run(env, "put", "k", "two", "--if-match", first, "-o", "json").succeeded();
+            Outcome replaced = run(env, "put", "k", "two", "--if-match", first, "-o", "json")
+                    .succeeded();
             run(env, "put", "k", "three", "--if-match", first).failed(4, "precondition_failed");
             run(env, "expire", "k", "1s", "--if-match", first).failed(4, "precondition_failed");
             run(env, "delete", "k", "--if-match", first).failed(4, "precondition_failed");
 
-            run(env, "delete", "k", "--if-match", new JsonObject(replaced.out()).getString("etag")).succeeded();
-            assertThat(run(env, "get", "k", "-o", "etag").failed(3, "not_found").out()).isEmpty();
+            run(env, "delete", "k", "--if-match", new JsonObject(replaced.out()).getString("etag"))
+                    .succeeded();
+            assertThat(run(env, "get", "k", "-o", "etag").failed(3, "not_found").out())
+                    .isEmpty();
         }
     }
 

@@ -43,7 +43,8 @@ class LockCommandTest extends CliTest {
     private Outcome lock(String options, String... command) {
         return run(
                 Map.of("KVORUM_SERVER", NODE.address()),
-                Stream.concat(Stream.of(("lock " + options).split(" ", -1)), Stream.of(command)).toArray(String[]::new));
+                Stream.concat(Stream.of(("lock " + options).split(" ", -1)), Stream.of(command))
+                        .toArray(String[]::new));
     }
 
     private String file() {
@@ -52,7 +53,10 @@ class LockCommandTest extends CliTest {
 
     /** Waits until the command has written whole lines. */
     private String written() {
-        return Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).ignoreExceptions()
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
                 .until(() -> Files.readString(Path.of(file())), text -> text.endsWith("\n"));
     }
 
@@ -63,7 +67,12 @@ class LockCommandTest extends CliTest {
     @Test
     void the_command_gets_a_growing_token_and_its_status_is_passed_on() {
         lock("a --", "sh", "-c", "echo $KVORUM_LOCK_TOKEN > \"$0\"", file()).succeeded();
-        Outcome second = lock("a --wait 0 --", "sh", "-c", "[ $KVORUM_LOCK_TOKEN -gt $0 ] && exit 42", written().strip());
+        Outcome second = lock(
+                "a --wait 0 --",
+                "sh",
+                "-c",
+                "[ $KVORUM_LOCK_TOKEN -gt $0 ] && exit 42",
+                written().strip());
         assertThat(second.exit()).isEqualTo(42);
         assertThat(second.err()).isEmpty();
         assertThat(isTaken("a")).isFalse();
@@ -71,15 +80,28 @@ class LockCommandTest extends CliTest {
 
     @Test
     void the_words_of_the_command_stay_as_they_are() {
-        lock("b --", "sh", "-c", "printf '[%s]' \"$@\" > \"$0\"; echo >> \"$0\"", file(), "wö1🙂\n", "", "--", "--wait", "$(echo) * \\n%s", "@x")
+        lock(
+                        "b --",
+                        "sh",
+                        "-c",
+                        "printf '[%s]' \"$@\" > \"$0\"; echo >> \"$0\"",
+                        file(),
+                        "wö1🙂\n",
+                        "",
+                        "--",
+                        "--wait",
+                        "$(echo) * \\n%s",
+                        "@x")
                 .succeeded();
         assertThat(written()).isEqualTo("[wö1🙂\n][][--][--wait][$(echo) * \\n%s][@x]\n");
     }
 
     @Test
     void nothing_runs_while_somebody_else_holds_the_lock() {
-        KvLock held = await(KvSharedData.create(NODE.vertx(), NODE.client()).lock("c", LockOptions.DEFAULT.holder("Ada")));
-        assertThat(lock("c --wait 0 --", "touch", file()).failed(4, "lock_held").err()).contains("held by Ada");
+        KvLock held =
+                await(KvSharedData.create(NODE.vertx(), NODE.client()).lock("c", LockOptions.DEFAULT.holder("Ada")));
+        assertThat(lock("c --wait 0 --", "touch", file()).failed(4, "lock_held").err())
+                .contains("held by Ada");
         assertThat(lock("c --wait 100ms --", "touch", file()).exit()).isEqualTo(4);
         assertThat(files).isEmptyDirectory();
         await(held.unlock());
@@ -87,15 +109,21 @@ class LockCommandTest extends CliTest {
 
     @Test
     void it_waits_for_the_lock_of_a_holder_that_died() {
-        await(NODE.client().put("lock:d", Value.json("{\"holder\":\"Ada\"}"), PutOptions.DEFAULT.ttl(Duration.ofMillis(300))));
+        await(NODE.client()
+                .put("lock:d", Value.json("{\"holder\":\"Ada\"}"), PutOptions.DEFAULT.ttl(Duration.ofMillis(300))));
         assertThat(lock("d --", "true").exit()).isZero();
     }
 
     @Test
     void a_lost_lock_ends_the_command_and_its_children_even_if_they_ignore_sigterm() throws Exception {
-        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() ->
-                lock("e --lease 2s --kill-after 50ms --", "sh", "-c", "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait", file()));
-        ProcessHandle grandchild = ProcessHandle.of(Long.parseLong(written().strip())).orElseThrow();
+        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() -> lock(
+                "e --lease 2s --kill-after 50ms --",
+                "sh",
+                "-c",
+                "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait",
+                file()));
+        ProcessHandle grandchild =
+                ProcessHandle.of(Long.parseLong(written().strip())).orElseThrow();
         await(NODE.client().put("lock:e", "of another"));
 
         ended.get(1, TimeUnit.MINUTES).failed(1, "lock_lost");
@@ -116,7 +144,16 @@ class LockCommandTest extends CliTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"h", "h true", "h i -- true", "-- echo true", " -- true", "h --wait soon -- true", "h --lease 0 -- true"})
+    @ValueSource(
+            strings = {
+                "h",
+                "h true",
+                "h i -- true",
+                "-- echo true",
+                " -- true",
+                "h --wait soon -- true",
+                "h --lease 0 -- true"
+            })
     void a_line_that_is_unclear_runs_nothing(String line) {
         lock(line).failed(2, "usage");
     }
@@ -125,9 +162,19 @@ class LockCommandTest extends CliTest {
     @Tag("long")
     void a_signal_ends_the_command_and_then_releases_the_lock() throws Exception {
         Process kvorum = new ProcessBuilder(
-                        Java.executable(), "-cp", System.getProperty("java.class.path"), Main.class.getName(),
-                        "lock", "j", "--server", NODE.address(), "--",
-                        "sh", "-c", "trap 'echo ended > \"$0\"; exit' TERM; sleep 100 & echo begun > \"$0\"; wait", file())
+                        Java.executable(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "lock",
+                        "j",
+                        "--server",
+                        NODE.address(),
+                        "--",
+                        "sh",
+                        "-c",
+                        "trap 'echo ended > \"$0\"; exit' TERM; sleep 100 & echo begun > \"$0\"; wait",
+                        file())
                 .start();
         try {
             assertThat(written()).isEqualTo("begun\n");

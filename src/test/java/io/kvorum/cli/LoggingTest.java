@@ -59,7 +59,8 @@ class LoggingTest {
         assertThat(lines.doLayout(event(1, Level.WARN, "a"))).containsPattern("\\.001\\S+ WARN  a - said");
         assertThat(lines.doLayout(event(1, Level.WARN, "b"))).containsPattern("\\.001\\S+ WARN  b - said");
         assertThat(lines.doLayout(event(2, Level.WARN, "b"))).containsPattern("\\.002\\S+ WARN  b - said");
-        assertThat(encode(LogFormat.TEXT, new IllegalStateException("broken"))).contains("200\njava.lang.IllegalStateException: broken");
+        assertThat(encode(LogFormat.TEXT, new IllegalStateException("broken")))
+                .contains("200\njava.lang.IllegalStateException: broken");
     }
 
     private LoggingEvent event(long millis, Level level, String logger) {

@@ -69,7 +69,8 @@ class WaitOptionTest extends CliTest {
     }
 
     private static JsonObject voting(String state) {
-        return JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", JsonObject.of("state", state))));
+        return JsonObject.of(
+                "nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", JsonObject.of("state", state))));
     }
 
     @Test

@@ -51,7 +51,8 @@ class KvConnectionTest {
         Throwable refusal = join(async.putIfAbsent("s", "2").handle((none, thrown) -> thrown));
         assertThat(refusal).isInstanceOf(ConditionFailedException.class);
         join(async.replace("s", etag, "3"));
-        assertThat(join(async.update("s", old -> Value.text(old.asText() + "4")))).isEqualTo(Value.text("34"));
+        assertThat(join(async.update("s", old -> Value.text(old.asText() + "4"))))
+                .isEqualTo(Value.text("34"));
         join(async.remove("s", join(async.expire("s", Duration.ofHours(1))).etag()));
         assertThat(join(async.count("s"))).isZero();
     }
@@ -76,7 +77,8 @@ class KvConnectionTest {
 
     @Test
     void close_lets_requests_finish_ends_the_threads_and_refuses_more() throws InterruptedException {
-        Thread loop = kv.await(Future.<Thread>future(told -> kv.vertx().runOnContext(now -> told.complete(Thread.currentThread()))));
+        Thread loop = kv.await(
+                Future.<Thread>future(told -> kv.vertx().runOnContext(now -> told.complete(Thread.currentThread()))));
         assertThat(loop.isDaemon()).isTrue();
         CompletionStage<PutResult> last = kv.async().put("last", "words");
         kv.close();

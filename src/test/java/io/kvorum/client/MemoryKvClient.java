@@ -82,7 +82,8 @@ public final class MemoryKvClient implements KvClient {
             assertThat(options.r().text()).isEqualTo("linearizable");
         }
         List<SiblingView> found = value() == null ? List.of() : List.of(new SiblingView(value, null, Optional.empty()));
-        return Future.succeededFuture(new GetResult(key, found, Map.of(), null, null, null, JsonObject.of("etag", etag())));
+        return Future.succeededFuture(
+                new GetResult(key, found, Map.of(), null, null, null, JsonObject.of("etag", etag())));
     }
 
     @Override
@@ -92,30 +93,39 @@ public final class MemoryKvClient implements KvClient {
         return switch (fault) {
             case NONE -> apply(key, next, options);
             case REFUSED -> Future.failedFuture(new UnavailableException(failure));
-            case ANSWER_LOST -> apply(key, next, options).transform(any -> Future.failedFuture(new UnknownOutcomeException(failure)));
+            case ANSWER_LOST ->
+                apply(key, next, options).transform(any -> Future.failedFuture(new UnknownOutcomeException(failure)));
             case REQUEST_LATE -> {
                 late.add(() -> apply(key, next, options));
                 yield Future.failedFuture(new UnknownOutcomeException(failure));
             }
-            case ANSWER_LATE -> apply(key, next, options).transform(answer -> Future.future(told -> late.add(() -> told.handle(answer))));
+            case ANSWER_LATE ->
+                apply(key, next, options)
+                        .transform(answer -> Future.future(told -> late.add(() -> told.handle(answer))));
         };
     }
 
     private Future<PutResult> apply(String key, Value next, PutOptions options) {
         if ((value() != null && options.ifNoneMatch() != null)
                 || (options.ifMatch() != null && !options.ifMatch().equals("\"" + etag() + "\""))) {
-            return Future.failedFuture(new ConditionFailedException(Failure.of(FailureCode.PRECONDITION_FAILED, "No"), etag(), null));
+            return Future.failedFuture(
+                    new ConditionFailedException(Failure.of(FailureCode.PRECONDITION_FAILED, "No"), etag(), null));
         }
         long now = wallMillis.getAsLong();
         value = next;
         written = written.next().max(HybridTimestamp.ofMillis(now));
         endMillis = options.ttl() == null ? Long.MAX_VALUE : now + options.ttl().toMillis();
-        return Future.succeededFuture(new PutResult(key, Map.of(), written.toString(), null, null, List.of(), JsonObject.of("etag", etag())));
+        return Future.succeededFuture(
+                new PutResult(key, Map.of(), written.toString(), null, null, List.of(), JsonObject.of("etag", etag())));
     }
 
     @Override
     public Future<DeleteResult> delete(String key, DeleteOptions options) {
-        return put(key, null, options.ifMatch() == null ? PutOptions.DEFAULT : PutOptions.DEFAULT.ifMatch(options.ifMatch())).mapEmpty();
+        return put(
+                        key,
+                        null,
+                        options.ifMatch() == null ? PutOptions.DEFAULT : PutOptions.DEFAULT.ifMatch(options.ifMatch()))
+                .mapEmpty();
     }
 
     @Override

@@ -67,7 +67,9 @@ class UpdateTest {
     }
 
     private static void refuse(HttpServerRequest request, FailureCode code) {
-        request.response().setStatusCode(code.status()).end(FakeStore.problem(code).encode());
+        request.response()
+                .setStatusCode(code.status())
+                .end(FakeStore.problem(code).encode());
     }
 
     @Test
@@ -111,7 +113,8 @@ class UpdateTest {
     void it_gives_up_with_the_last_failure_when_its_time_is_over() {
         answerWrites(request -> refuse(request, FailureCode.PRECONDITION_FAILED));
         Update brief = new Update(client, Duration.ofMillis(50), "k", UpdateTest::append, PutOptions.DEFAULT);
-        assertThat(failure(brief.run(), ConditionFailedException.class).retryable()).isFalse();
+        assertThat(failure(brief.run(), ConditionFailedException.class).retryable())
+                .isFalse();
     }
 
     @Test
@@ -128,7 +131,8 @@ class UpdateTest {
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", null));
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", ""));
         nodes.get(0).store("k", "v");
-        assertThat(failure(client.update("k", UpdateTest::append), RejectedException.class)).hasMessageContaining("ETag");
+        assertThat(failure(client.update("k", UpdateTest::append), RejectedException.class))
+                .hasMessageContaining("ETag");
         assertThat(nodes.get(0).requests()).hasSize(1);
     }
 }

@@ -215,7 +215,17 @@ class BusMessageFuzzTest {
                 case "get" -> Set.of("key", "r", "timeoutMs");
                 case "delete" -> Set.of("key", "context", "ifMatch", "ifNoneMatch", "w", "timeoutMs");
                 default ->
-                    Set.of("key", "value", "valueBase64", "contentType", "context", "ifMatch", "ifNoneMatch", "w", "timeoutMs", "returnBody");
+                    Set.of(
+                            "key",
+                            "value",
+                            "valueBase64",
+                            "contentType",
+                            "context",
+                            "ifMatch",
+                            "ifNoneMatch",
+                            "w",
+                            "timeoutMs",
+                            "returnBody");
             };
         }
 

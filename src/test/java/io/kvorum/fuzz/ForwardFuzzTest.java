@@ -1,6 +1,5 @@
 package io.kvorum.fuzz;
 
-import io.vertx.core.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +20,7 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,8 +44,8 @@ class ForwardFuzzTest {
     }
 
     private static final class Request implements Target<Input, WriteRequest> {
-        private static final Set<String> NAMES =
-                Set.of("key", "value", "valueBase64", "contentType", "context", "w", "delete", "ifMatch", "ifNoneMatch");
+        private static final Set<String> NAMES = Set.of(
+                "key", "value", "valueBase64", "contentType", "context", "w", "delete", "ifMatch", "ifNoneMatch");
         private static final long DEADLINE = 77;
 
         private final Changes changes;
@@ -69,7 +69,8 @@ class ForwardFuzzTest {
                             ContextToken.of(RandomRecords.versioned(random)).encode(body.getString("key")));
                 }
                 if (random.nextInt(4) == 0) {
-                    body.put(random.nextBoolean() ? "ifMatch" : "ifNoneMatch", random.nextBoolean() ? "*" : "\"n@0:1\"");
+                    body.put(
+                            random.nextBoolean() ? "ifMatch" : "ifNoneMatch", random.nextBoolean() ? "*" : "\"n@0:1\"");
                 }
                 corpus.add(body.encode().getBytes(UTF_8));
             }
@@ -127,7 +128,9 @@ class ForwardFuzzTest {
                 String token = JsonOracle.text(object, "context");
                 ContextToken context = token == null ? null : ContextToken.decode(key, token);
                 RequestOptions options = Bodies.withConditions(
-                        RequestOptions.NONE.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(object, body)),
+                        RequestOptions.NONE
+                                .with(RequestFields.CONTEXT, context)
+                                .with(RequestFields.W, level(object, body)),
                         JsonOracle.text(object, "ifMatch"),
                         JsonOracle.text(object, "ifNoneMatch"));
                 return options == null ? null : new WriteRequest(key, value, options, DEADLINE, true);
@@ -151,8 +154,8 @@ class ForwardFuzzTest {
         /** A tree does not tell {@code -0}, which is no number of replicas, from {@code 0}. */
         private static boolean hasZero(byte[] body) {
             return SlowJson.members(new String(body, UTF_8)).stream()
-                    .noneMatch(member ->
-                            "w".equals(Json.decodeValue(member.name())) && member.value().equals("-0"));
+                    .noneMatch(member -> "w".equals(Json.decodeValue(member.name()))
+                            && member.value().equals("-0"));
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.kvorum.fuzz;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.quorum.Step;
@@ -13,37 +15,51 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Steps of rounds, and the votes on them. */
 class VoteFuzzTest {
     private static final String KEY = "a \"key\"\n ä";
     private static final HybridTimestamp ROUND = HybridTimestamp.ofMillis(1_763_846_033_123L);
     private static final Record PLAIN = Versions.first(KEY, "node1@1", 5, "value");
-    private static final Record WRITTEN = Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
-    private static final List<Step> STEPS = List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND).borrowingTurn(), Step.write("0.1", WRITTEN));
+    private static final Record WRITTEN =
+            Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
+    private static final List<Step> STEPS =
+            List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND).borrowingTurn(), Step.write("0.1", WRITTEN));
     private static final List<Vote> VOTES = List.of(Vote.yes(WRITTEN, 7), Vote.overtakenBy(ROUND), Vote.yes(null, 8));
 
     @Test
     void steps_are_read_as_written_and_write_only_what_a_round_may() throws InterruptedException {
-        assertThat(VoteCodec.decodeRequest(VoteCodec.encodeRequest(STEPS).getBytes(), Bodies.RULES)).isEqualTo(STEPS);
-        Fuzz.run(Fuzz.seed(), new Lines<>(
-                VoteCodec.encodeRequest(STEPS).getBytes(),
-                body -> VoteCodec.decodeRequest(body, Bodies.RULES),
-                step -> step.list() != null && (step.record() == null || step.record().versioned().last().isOfRound())));
+        assertThat(VoteCodec.decodeRequest(VoteCodec.encodeRequest(STEPS).getBytes(), Bodies.RULES))
+                .isEqualTo(STEPS);
+        Fuzz.run(
+                Fuzz.seed(),
+                new Lines<>(
+                        VoteCodec.encodeRequest(STEPS).getBytes(),
+                        body -> VoteCodec.decodeRequest(body, Bodies.RULES),
+                        step -> step.list() != null
+                                && (step.record() == null
+                                        || step.record().versioned().last().isOfRound())));
     }
 
     @Test
     void votes_are_read_as_written_and_tell_of_no_other_key() throws InterruptedException {
         assertThat(votes(VoteCodec.encodeAnswer(VOTES))).isEqualTo(VOTES);
-        Fuzz.run(Fuzz.seed(), new Lines<>(VoteCodec.encodeAnswer(VOTES), VoteFuzzTest::votes, vote -> vote.held() == null || vote.held().key().equals(KEY)));
+        Fuzz.run(
+                Fuzz.seed(),
+                new Lines<>(
+                        VoteCodec.encodeAnswer(VOTES),
+                        VoteFuzzTest::votes,
+                        vote -> vote.held() == null || vote.held().key().equals(KEY)));
     }
 
     private static List<Vote> votes(byte[] body) {
-        return VoteCodec.decodeAnswer(Buffer.buffer(body), STEPS).stream().map(Future::result).toList();
+        return VoteCodec.decodeAnswer(Buffer.buffer(body), STEPS).stream()
+                .map(Future::result)
+                .toList();
     }
 
-    private record Lines<T>(Changes changes, Function<byte[], List<T>> reader, Predicate<T> legal) implements Target<Input, List<T>> {
+    private record Lines<T>(Changes changes, Function<byte[], List<T>> reader, Predicate<T> legal)
+            implements Target<Input, List<T>> {
         Lines(byte[] good, Function<byte[], List<T>> reader, Predicate<T> legal) {
             this(new Changes(List.of(good)), reader, legal);
         }

@@ -24,7 +24,8 @@ class VoterFuzzTest {
     private static final VoterList ONE = VoterList.parse("a@0123456789abcdef");
     private static final VoterList TWO = VoterList.parse("a@0123456789abcdef,b@fedcba9876543210");
     private static final Franchise NEWCOMER = new Franchise(TWO.find("b"), VoterLists.NONE, Map.of());
-    private static final Franchise RECEIVER = NEWCOMER.learn(VoterLists.founded(1, ONE, () -> 5).asSettled().followedBy(TWO), PLACEMENT, () -> 6);
+    private static final Franchise RECEIVER =
+            NEWCOMER.learn(VoterLists.founded(1, ONE, () -> 5).asSettled().followedBy(TWO), PLACEMENT, () -> 6);
     private static final Pledge PLEDGE = new Pledge(4, 3, ONE);
 
     private interface Decoder<T> {
@@ -32,11 +33,13 @@ class VoterFuzzTest {
     }
 
     private record Form<T>(Decoder<T> decoder, Function<T, byte[]> encoder, Changes changes) {
-        static <T> Form<T> of(Decoder<T> decoder, Function<T, byte[]> encoder, List<T> samples) throws MalformedRecordException {
+        static <T> Form<T> of(Decoder<T> decoder, Function<T, byte[]> encoder, List<T> samples)
+                throws MalformedRecordException {
             for (T sample : samples) {
                 Verify.equal(decoder.decode(encoder.apply(sample)), sample);
             }
-            return new Form<>(decoder, encoder, new Changes(samples.stream().map(encoder).toList()));
+            return new Form<>(
+                    decoder, encoder, new Changes(samples.stream().map(encoder).toList()));
         }
 
         void requirePassedOn(byte[] line) throws MalformedRecordException {
@@ -50,12 +53,29 @@ class VoterFuzzTest {
     @Test
     void what_is_taken_in_can_be_learnt_and_passed_on() throws InterruptedException, MalformedRecordException {
         Voter a = ONE.find("a");
-        Fuzz.run(Fuzz.seed(), new Lines(List.of(
-                Form.of(VoterCodec::state, VoterCodec::encode, List.of(new VoterState(PLACEMENT, RECEIVER, PLEDGE))),
-                Form.of(VoterCodec::report, VoterCodec::encode, List.of(new Report(RECEIVER, TWO.ids(), 1), new Report(NEWCOMER, List.of(), 0))),
-                Form.of(VoterCodec::motion, VoterCodec::encode, List.of(new Motion(a, "0.1", 2, TWO), new Motion(a, "0.1", 2, null))),
-                Form.of(VoterCodec::consent, VoterCodec::encode, List.of(new Consent(true, PLEDGE), new Consent(false, Pledge.NONE))),
-                Form.of(VoterCodec::pull, VoterCodec::encode, List.of(new Pull(a, 2, "0.2", RECEIVER.lacks(2), "7-1"))))));
+        Fuzz.run(
+                Fuzz.seed(),
+                new Lines(List.of(
+                        Form.of(
+                                VoterCodec::state,
+                                VoterCodec::encode,
+                                List.of(new VoterState(PLACEMENT, RECEIVER, PLEDGE))),
+                        Form.of(
+                                VoterCodec::report,
+                                VoterCodec::encode,
+                                List.of(new Report(RECEIVER, TWO.ids(), 1), new Report(NEWCOMER, List.of(), 0))),
+                        Form.of(
+                                VoterCodec::motion,
+                                VoterCodec::encode,
+                                List.of(new Motion(a, "0.1", 2, TWO), new Motion(a, "0.1", 2, null))),
+                        Form.of(
+                                VoterCodec::consent,
+                                VoterCodec::encode,
+                                List.of(new Consent(true, PLEDGE), new Consent(false, Pledge.NONE))),
+                        Form.of(
+                                VoterCodec::pull,
+                                VoterCodec::encode,
+                                List.of(new Pull(a, 2, "0.2", RECEIVER.lacks(2), "7-1"))))));
     }
 
     private record Lines(List<Form<?>> forms) implements Target<Line, Object> {
@@ -78,12 +98,14 @@ class VoterFuzzTest {
         @Override
         public void accepted(Line line, Object read) throws MalformedRecordException {
             Verify.that(
-                    line.input().origin() == Input.Origin.SEALED || line.form().changes().isOfCorpus(bytes(line)),
+                    line.input().origin() == Input.Origin.SEALED
+                            || line.form().changes().isOfCorpus(bytes(line)),
                     "its checksum is that of other bytes");
             line.form().requirePassedOn(bytes(line));
             if (read instanceof Report report) {
                 for (Franchise before : List.of(NEWCOMER, RECEIVER)) {
-                    VoterState after = new VoterState(PLACEMENT, before.learn(report.franchise().lists(), PLACEMENT, () -> 7), PLEDGE);
+                    VoterState after = new VoterState(
+                            PLACEMENT, before.learn(report.franchise().lists(), PLACEMENT, () -> 7), PLEDGE);
                     Verify.equal(VoterCodec.state(VoterCodec.encode(after)), after);
                 }
             }

@@ -99,7 +99,8 @@ class ClusterRoutesTest {
     void confirm_takes_no_body_or_an_empty_one() {
         assertProblem(api.sendBody("POST", "/cluster/confirm", "{\"id\":\"node4\"}"), 400, "invalid_request");
         assertThat(api.asked).isEmpty();
-        assertThat(api.send("POST", "/cluster/confirm").json().getJsonArray("nodes")).hasSize(2);
+        assertThat(api.send("POST", "/cluster/confirm").json().getJsonArray("nodes"))
+                .hasSize(2);
         assertThat(api.sendBody("POST", "/cluster/confirm", "").status()).isEqualTo(200);
         assertThat(api.sendBody("POST", "/cluster/confirm", "{}").status()).isEqualTo(200);
         assertThat(api.asked).hasSize(3).containsOnly(new Confirm());

@@ -665,7 +665,10 @@ class KeyRoutesTest {
     @Test
     void all_lines_of_a_condition_reach_the_coordinator() {
         api.send("DELETE", "/kv/k", "If-Match", "\"a:1\", W/\"b:2\"", "if-match", "c:3");
-        assertThat(api.lastAsked(WriteRequest.class).options().get(RequestFields.IF_MATCH).tags())
+        assertThat(api.lastAsked(WriteRequest.class)
+                        .options()
+                        .get(RequestFields.IF_MATCH)
+                        .tags())
                 .containsExactly("a:1", "b:2", "c:3");
     }
 
@@ -675,7 +678,8 @@ class KeyRoutesTest {
         assertProblem(api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}", header, ""), 400, "invalid_request");
         assertProblem(api.send("DELETE", "/kv/k", header, ""), 400, "invalid_request");
         assertProblem(api.send("PATCH", "/kv/k?ttl=1", header, ""), 400, "invalid_request");
-        assertProblem(api.sendBody("POST", "/kv", "[{\"key\":\"k\",\"value\":1}]", header, "*"), 400, "invalid_request");
+        assertProblem(
+                api.sendBody("POST", "/kv", "[{\"key\":\"k\",\"value\":1}]", header, "*"), 400, "invalid_request");
         String name = header.replace("-", "").replace("If", "if");
         assertProblem(api.send("DELETE", "/kv/k?" + name + "=*"), 400, "invalid_request");
         assertProblem(api.sendBody("DELETE", "/kv/k", "{\"" + name + "\":\"*\"}"), 400, "invalid_request");
@@ -686,7 +690,8 @@ class KeyRoutesTest {
     void only_the_read_of_one_key_can_ask_to_be_linearizable() {
         assertProblem(api.send("DELETE", "/kv/k?w=linearizable"), 400, "invalid_quorum");
         assertProblem(api.send("GET", "/kv?r=linearizable"), 400, "invalid_quorum");
-        assertThat(api.send("GET", "/kv/k?r=linearisable").json().getString("detail")).contains("linearizable");
+        assertThat(api.send("GET", "/kv/k?r=linearisable").json().getString("detail"))
+                .contains("linearizable");
         assertThat(api.asked).isEmpty();
 
         api.send("GET", "/kv/k?r=linearizable");

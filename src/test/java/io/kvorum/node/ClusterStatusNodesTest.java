@@ -41,7 +41,8 @@ class ClusterStatusNodesTest extends NodesTest {
                         assertThat(member.getDouble("share")).isBetween(0.2, 0.5);
                         assertThat(member.getString("version")).isEqualTo(BuildVersion.read());
                         assertThat(member.getLong("level")).isPositive();
-                        assertThat(member.getJsonObject("voting")).isEqualTo(JsonObject.of("list", "0.1", "state", "ready", "detail", null));
+                        assertThat(member.getJsonObject("voting"))
+                                .isEqualTo(JsonObject.of("list", "0.1", "state", "ready", "detail", null));
                         assertThat(member.getLong("diskUsedBytes")).isPositive();
                         assertThat(member.getLong("diskFreeBytes")).isPositive();
                         assertThat(member.getLong("memoryUsedBytes")).isBetween(1L, member.getLong("memoryLimitBytes"));

@@ -52,7 +52,8 @@ class ConditionalNodesTest {
                 "http", KvClient.http(nodes.vertx("node1"), options.timeout(NodesTest.PATIENCE)),
                 "bus", KvClient.eventBus(nodes.vertx("node1"), "node1", NodesTest.PATIENCE));
         Awaitility.await().atMost(NodesTest.PATIENCE).until(() -> ALL.stream()
-                .allMatch(node -> Http.get(nodes.url(node, "/kv/none?r=linearizable")).status() == 404));
+                .allMatch(node ->
+                        Http.get(nodes.url(node, "/kv/none?r=linearizable")).status() == 404));
     }
 
     @AfterAll
@@ -73,7 +74,9 @@ class ConditionalNodesTest {
                     .isEqualTo(created.header("ETag"))
                     .isEqualTo(Http.get(url).header("ETag"))
                     .isEqualTo("\"" + refused.json().getString("etag") + "\"");
-            assertThat(refused.header("X-Kvorum-Context")).isNotNull().isEqualTo(refused.json().getString("context"));
+            assertThat(refused.header("X-Kvorum-Context"))
+                    .isNotNull()
+                    .isEqualTo(refused.json().getString("context"));
         }
     }
 
@@ -85,7 +88,8 @@ class ConditionalNodesTest {
         Http.Answer replaced = Http.put(url, "two", "If-Match", "\"other\", W/" + plain);
         assertThat(replaced.status()).isEqualTo(200);
         String again = Http.put(url, "two").header("ETag");
-        assertThat(Http.delete(url, "If-Match", replaced.header("ETag")).status()).isEqualTo(412);
+        assertThat(Http.delete(url, "If-Match", replaced.header("ETag")).status())
+                .isEqualTo(412);
         assertThat(Http.delete(url, "If-None-Match", again).status()).isEqualTo(412);
         assertThat(Http.delete(url, "If-Match", "*").status()).isEqualTo(200);
         assertThat(Http.get(url + "?r=linearizable").status()).isEqualTo(404);
@@ -123,11 +127,12 @@ class ConditionalNodesTest {
     @ValueSource(strings = {"http", "bus"})
     void each_item_of_a_batch_has_its_own_condition(String way) {
         String key = "batch-" + way;
-        List<BatchOutcome> outcomes = await(clients.get(way).batch(List.of(
-                BatchRequest.put(key, Value.text("one"), PutOptions.DEFAULT.ifAbsent()),
-                BatchRequest.put(key, Value.text("two"), PutOptions.DEFAULT.ifAbsent()),
-                BatchRequest.delete(key, DeleteOptions.DEFAULT.ifMatch("other")),
-                BatchRequest.get(key, GetOptions.DEFAULT.linearizable()))));
+        List<BatchOutcome> outcomes = await(clients.get(way)
+                .batch(List.of(
+                        BatchRequest.put(key, Value.text("one"), PutOptions.DEFAULT.ifAbsent()),
+                        BatchRequest.put(key, Value.text("two"), PutOptions.DEFAULT.ifAbsent()),
+                        BatchRequest.delete(key, DeleteOptions.DEFAULT.ifMatch("other")),
+                        BatchRequest.get(key, GetOptions.DEFAULT.linearizable()))));
         String etag = outcomes.get(0).put().etag();
         assertThat(outcomes.subList(1, 3))
                 .extracting(outcome -> ((ConditionFailedException) outcome.failure()).etag())
@@ -147,7 +152,8 @@ class ConditionalNodesTest {
         assertThat(updates)
                 .filteredOn(update -> !(update.cause() instanceof UnknownOutcomeException))
                 .isNotEmpty()
-                .allSatisfy(update -> assertThat(digits).startsWith(await(update).asText()));
+                .allSatisfy(
+                        update -> assertThat(digits).startsWith(await(update).asText()));
     }
 
     @Test
@@ -178,7 +184,8 @@ class ConditionalNodesTest {
     /** A write that is forwarded into a connection which is just closing has an unknown outcome. */
     private static void stop(String node) {
         nodes.stop(node);
-        ALL.subList(0, ALL.indexOf(node))
-                .forEach(other -> assertThat(Http.get(nodes.url(other, "/cluster/status")).body()).contains("\"down\""));
+        ALL.subList(0, ALL.indexOf(node)).forEach(other -> assertThat(
+                        Http.get(nodes.url(other, "/cluster/status")).body())
+                .contains("\"down\""));
     }
 }

@@ -19,7 +19,8 @@ class ConditionalRefusalsTest extends NodesTest {
 
     @Test
     void a_cluster_that_is_held_at_the_level_before_refuses() {
-        nodes.with("cluster.maxLevel=" + (Level.CONDITIONAL_WRITES.number() - 1)).start(1);
+        nodes.with("cluster.maxLevel=" + (Level.CONDITIONAL_WRITES.number() - 1))
+                .start(1);
         assertRefused("level_not_reached");
     }
 

@@ -1,5 +1,7 @@
 package io.kvorum.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
 import java.nio.file.Path;
@@ -12,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Rounds between real nodes, of which one is no replica of each key. */
 class RoundNodesTest {
@@ -21,7 +22,8 @@ class RoundNodesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        nodes = new TestNodes(directory).with("quorum.n=3", "quorum.w=2", "quorum.r=2", "quorum.timeoutMs=20000", "quorum.peerTimeoutMs=10000");
+        nodes = new TestNodes(directory)
+                .with("quorum.n=3", "quorum.w=2", "quorum.r=2", "quorum.timeoutMs=20000", "quorum.peerTimeoutMs=10000");
         nodes.start(IDS.size());
     }
 
@@ -55,7 +57,11 @@ class RoundNodesTest {
     void plain_requests_of_a_reserved_key_work_through_every_node() {
         for (String id : IDS) {
             String url = nodes.url(id, "/kv/reserved");
-            assertThat(create(id, "reserved?w=all", "created").json().getJsonObject("replicas").getInteger("acked")).isEqualTo(3);
+            assertThat(create(id, "reserved?w=all", "created")
+                            .json()
+                            .getJsonObject("replicas")
+                            .getInteger("acked"))
+                    .isEqualTo(3);
             assertThat(Http.put(url, id).status()).isEqualTo(200);
             String expires = Http.patch(url + "?ttl=1h").json().getString("expires");
 
@@ -70,7 +76,11 @@ class RoundNodesTest {
         String large = "x".repeat(1 << 20);
         String etag = create("node1", "large", large).header("ETag");
 
-        assertThat(Http.put(nodes.url("node2", "/kv/large"), large.replace('x', 'y'), "If-Match", etag).status()).isEqualTo(200);
-        assertThat(Http.get(nodes.url("node3", "/kv/large?raw")).body()).hasSize(1 << 20).startsWith("y");
+        assertThat(Http.put(nodes.url("node2", "/kv/large"), large.replace('x', 'y'), "If-Match", etag)
+                        .status())
+                .isEqualTo(200);
+        assertThat(Http.get(nodes.url("node3", "/kv/large?raw")).body())
+                .hasSize(1 << 20)
+                .startsWith("y");
     }
 }

@@ -31,7 +31,8 @@ class StartingVoterTest {
 
     @Test
     void voter_stays_what_it_was() throws IOException {
-        assertThat(StartingVoter.under(config, StartingVoter.read(disk(), false), disk())).isEqualTo(state);
+        assertThat(StartingVoter.under(config, StartingVoter.read(disk(), false), disk()))
+                .isEqualTo(state);
     }
 
     @Test

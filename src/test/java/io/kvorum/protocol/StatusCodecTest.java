@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StatusCodecTest {
     @Test
     void what_was_written_is_read_again() throws MalformedRecordException {
-        NodeStatus known = new NodeStatus("up", "0.1.0", 2L, 4, 1L, 2L, 3L, 4L, 5L, new VotingStatus("0.2", "waiting", "For b"));
+        NodeStatus known =
+                new NodeStatus("up", "0.1.0", 2L, 4, 1L, 2L, 3L, 4L, 5L, new VotingStatus("0.2", "waiting", "For b"));
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

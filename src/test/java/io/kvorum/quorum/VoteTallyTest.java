@@ -1,5 +1,7 @@
 package io.kvorum.quorum;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.testing.Versions;
@@ -7,7 +9,6 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class VoteTallyTest {
     private static final long NOW = 1_000;

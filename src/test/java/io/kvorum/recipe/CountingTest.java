@@ -31,7 +31,11 @@ class CountingTest {
         Future<Long> first = counter.addAndGet(5);
         Future<Long> overflow = counter.addAndGet(Long.MAX_VALUE);
         List<Future<?>> all = List.of(
-                first, counter.getAndIncrement(), counter.compareAndSet(5, 0), counter.compareAndSet(6, 9), counter.decrementAndGet());
+                first,
+                counter.getAndIncrement(),
+                counter.compareAndSet(5, 0),
+                counter.compareAndSet(6, 9),
+                counter.decrementAndGet());
         cluster.deliver();
         assertThat(await(Future.all(all)).list()).containsExactly(5L, 5L, false, true, 8L);
         failure(overflow, ArithmeticException.class);

@@ -51,14 +51,17 @@ class KvSessionStoreTest {
     }
 
     private static KeyEntry entry() {
-        return await(NODE.client().list(ListOptions.of("sessions:app:"))).entries().get(0);
+        return await(NODE.client().list(ListOptions.of("sessions:app:")))
+                .entries()
+                .get(0);
     }
 
     @Test
     void a_session_ends_with_its_timeout_and_each_use_prolongs_it() {
         assertThat(entry().key()).doesNotContain(session.id());
         assertThat(entry().expires()).isEqualTo(Instant.ofEpochMilli(read().lastAccessed() + TIMEOUT));
-        Instant soon = await(NODE.client().expire(entry().key(), Duration.ofMillis(TIMEOUT / 2))).expires();
+        Instant soon = await(NODE.client().expire(entry().key(), Duration.ofMillis(TIMEOUT / 2)))
+                .expires();
         await(store.put(read()));
         assertThat(entry().expires()).isAfter(soon);
     }
@@ -68,7 +71,8 @@ class KvSessionStoreTest {
         Session slow = read();
         await(store.put(read().put("cart", 1)));
         await(store.put(slow));
-        assertThat(failure(store.put(slow.put("cart", 2)), IllegalStateException.class)).hasMessageContaining("another request");
+        assertThat(failure(store.put(slow.put("cart", 2)), IllegalStateException.class))
+                .hasMessageContaining("another request");
         failure(store.put(slow), IllegalStateException.class);
         assertThat(read().data()).isEqualTo(Map.of("user", "Ada", "cart", 1));
     }
@@ -103,7 +107,9 @@ class KvSessionStoreTest {
     @Test
     void odd_cookies_other_applications_and_unreadable_values_have_no_session() {
         assertThat(await(store.get("../\n".repeat(1000)))).isNull();
-        assertThat(await(KvSessionStore.create(NODE.vertx(), NODE.client(), "other").get(session.id()))).isNull();
+        assertThat(await(KvSessionStore.create(NODE.vertx(), NODE.client(), "other")
+                        .get(session.id())))
+                .isNull();
         await(NODE.client().put(entry().key(), "something else"));
         assertThat(read()).isNull();
     }
@@ -115,9 +121,13 @@ class KvSessionStoreTest {
                 .handler(SessionHandler.create(store))
                 .handler(BasicAuthHandler.create(any -> Future.succeededFuture(User.fromName("Ada"))))
                 .handler(request -> request.end(request.user().subject()));
-        String url = "http://127.0.0.1:" + await(NODE.vertx().createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
+        String url = "http://127.0.0.1:"
+                + await(NODE.vertx().createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
+                        .actualPort();
         String before = "vertx-web.session=" + session.id();
-        String after = Http.get(url, "Cookie", before, "Authorization", "Basic YTpi").header("Set-Cookie").split(";", 2)[0];
+        String after = Http.get(url, "Cookie", before, "Authorization", "Basic YTpi")
+                .header("Set-Cookie")
+                .split(";", 2)[0];
 
         assertThat(Http.get(url, "Cookie", after).body()).isEqualTo("Ada");
         assertThat(Http.get(url, "Cookie", after).body()).isEqualTo("Ada");
@@ -132,7 +142,8 @@ class KvSessionStoreTest {
             KvSessionStore sessions = KvSessionStore.create(nodes.vertx("node1"), client, "app");
             String key = entry().key();
             for (int i = 1; i <= 2; i++) {
-                await(client.put(key, ((KvSession) session.put("cart", i)).state().value(), PutOptions.DEFAULT));
+                await(client.put(
+                        key, ((KvSession) session.put("cart", i)).state().value(), PutOptions.DEFAULT));
             }
             await(sessions.get(session.id()).compose(sessions::put));
             assertThat(await(client.get(key)).siblings()).hasSize(1);

@@ -101,8 +101,21 @@ public class KvSharedDataTest {
     @Test
     void every_type_comes_back_as_it_was() {
         AsyncMap<Object, Object> map = map("types");
-        List<Object> scalars = List.of("", "wörld/🙂", true, 'ü', (byte) 1, (short) 1, 1, 1L, 1.5f, Double.NaN,
-                BigInteger.TEN, new BigDecimal("1.50"), new UUID(1, 2), Instant.EPOCH);
+        List<Object> scalars = List.of(
+                "",
+                "wörld/🙂",
+                true,
+                'ü',
+                (byte) 1,
+                (short) 1,
+                1,
+                1L,
+                1.5f,
+                Double.NaN,
+                BigInteger.TEN,
+                new BigDecimal("1.50"),
+                new UUID(1, 2),
+                Instant.EPOCH);
         scalars.forEach(scalar -> await(map.put(scalar, scalar)));
         assertThat(await(map.keys())).containsExactlyInAnyOrderElementsOf(scalars);
         assertThat(await(map.values())).containsExactlyInAnyOrderElementsOf(scalars);
@@ -122,8 +135,15 @@ public class KvSharedDataTest {
         AsyncMap<Object, Object> map = map("unsafe");
         assertThatThrownBy(() -> map.put("k", new ArrayList<>())).hasMessageEndingWith("found java.util.ArrayList");
         assertThatThrownBy(() -> map.get(null)).hasMessageEndingWith("found null");
-        byte[] named = Buffer.buffer().appendUnsignedShort(19).appendString("java.util.ArrayList").getBytes();
-        await(NODE.client().put("map:unsafe:k", new Value(named, "application/vnd.kvorum.cluster-serializable"), PutOptions.DEFAULT));
+        byte[] named = Buffer.buffer()
+                .appendUnsignedShort(19)
+                .appendString("java.util.ArrayList")
+                .getBytes();
+        await(NODE.client()
+                .put(
+                        "map:unsafe:k",
+                        new Value(named, "application/vnd.kvorum.cluster-serializable"),
+                        PutOptions.DEFAULT));
         assertThat(failure(map.get("k"), IllegalArgumentException.class)).hasCauseInstanceOf(ClassCastException.class);
     }
 
@@ -145,7 +165,10 @@ public class KvSharedDataTest {
 
     @Test
     void clear_takes_all_pages_of_a_map_and_nothing_of_another() {
-        await(NODE.client().batch(IntStream.range(0, 1001).mapToObj(i -> BatchRequest.put("map:a:" + i, "v")).toList()));
+        await(NODE.client()
+                .batch(IntStream.range(0, 1001)
+                        .mapToObj(i -> BatchRequest.put("map:a:" + i, "v"))
+                        .toList()));
         await(map("a:b").put("k", "stays"));
         await(map("a").clear());
         assertThat(await(map("a").size())).isZero();
@@ -156,7 +179,10 @@ public class KvSharedDataTest {
     void of_all_who_remove_an_entry_at_once_one_gets_it() {
         AsyncMap<Object, Object> map = map("race");
         await(map.put("k", "prize"));
-        assertThat(await(Future.all(Stream.generate(() -> map.remove("k")).limit(8).toList())).list()).containsOnlyOnce("prize");
+        assertThat(await(Future.all(
+                                Stream.generate(() -> map.remove("k")).limit(8).toList()))
+                        .list())
+                .containsOnlyOnce("prize");
     }
 
     @Test
@@ -165,29 +191,35 @@ public class KvSharedDataTest {
         List<Future<Long>> drawn = IntStream.range(0, 1000)
                 .mapToObj(i -> (i % 2 == 0 ? shared : other).getCounter("n").compose(Counter::getAndIncrement))
                 .toList();
-        assertThat(drawn.stream().map(Futures::await).sorted().toList()).isEqualTo(LongStream.range(0, 1000).boxed().toList());
+        assertThat(drawn.stream().map(Futures::await).sorted().toList())
+                .isEqualTo(LongStream.range(0, 1000).boxed().toList());
     }
 
     @Test
     void the_locks_of_vertx_keep_each_other_out() {
         failure(shared.withLock("l", () -> shared.getLockWithTimeout("l", 0)), LockHeldException.class);
-        assertThat(await(shared.lock("l").compose(lock -> lock.unlock().map(lock))).isHeld()).isFalse();
+        assertThat(await(shared.lock("l").compose(lock -> lock.unlock().map(lock)))
+                        .isHeld())
+                .isFalse();
     }
 
     @Test
     void a_lock_is_renewed_while_its_worker_blocks() {
         Promise<Boolean> onWorker = Promise.promise();
         CompletableFuture<Void> work = new CompletableFuture<>();
-        Future<String> deployed = NODE.vertx().deployVerticle(
-                context -> shared.lock("w", LockOptions.DEFAULT.lease(Duration.ofSeconds(3))).compose(lock -> {
-                    onWorker.complete(Context.isOnWorkerThread());
-                    work.join();
-                    return lock.unlock();
-                }),
-                new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER));
+        Future<String> deployed = NODE.vertx()
+                .deployVerticle(
+                        context -> shared.lock("w", LockOptions.DEFAULT.lease(Duration.ofSeconds(3)))
+                                .compose(lock -> {
+                                    onWorker.complete(Context.isOnWorkerThread());
+                                    work.join();
+                                    return lock.unlock();
+                                }),
+                        new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER));
         try {
             assertThat(await(onWorker.future())).isTrue();
-            Awaitility.await().until(() -> await(NODE.client().get("lock:w")).json().getBoolean("renewed"));
+            Awaitility.await()
+                    .until(() -> await(NODE.client().get("lock:w")).json().getBoolean("renewed"));
         } finally {
             work.complete(null);
         }

@@ -21,7 +21,10 @@ class LeaseTest {
     private static final long LEASE = 3000;
     private static final long MARGIN = 1000;
     private static final LockOptions ONCE = LockOptions.DEFAULT
-            .lease(Duration.ofMillis(LEASE)).margin(Duration.ofMillis(MARGIN)).maxWait(Duration.ZERO).holder("Ada");
+            .lease(Duration.ofMillis(LEASE))
+            .margin(Duration.ofMillis(MARGIN))
+            .maxWait(Duration.ZERO)
+            .holder("Ada");
 
     private long skew;
     private final VirtualTime time = new VirtualTime();
@@ -158,17 +161,25 @@ class LeaseTest {
         for (int step = 0; step < 5000; step++) {
             skew = random.nextLong(MARGIN + 1);
             switch (random.nextInt(6)) {
-                case 0, 1 -> take(random.nextInt(500)).onSuccess(lease -> {
-                    holders.stream().filter(Lease::isHeld).forEach(overlapped::add);
-                    holders.add(lease);
-                });
+                case 0, 1 ->
+                    take(random.nextInt(500)).onSuccess(lease -> {
+                        holders.stream().filter(Lease::isHeld).forEach(overlapped::add);
+                        holders.add(lease);
+                    });
                 case 2 -> cluster.deliver();
                 case 3 -> time.clock().advanceMillis(random.nextLong(LEASE + MARGIN));
                 case 4 -> time.advance(random.nextInt(300));
-                default -> holders.stream().skip(Math.max(0, holders.size() - random.nextInt(4))).findFirst().ifPresent(Lease::release);
+                default ->
+                    holders.stream()
+                            .skip(Math.max(0, holders.size() - random.nextInt(4)))
+                            .findFirst()
+                            .ifPresent(Lease::release);
             }
         }
         assertThat(overlapped).isEmpty();
-        assertThat(holders.stream().map(Lease::token)).hasSizeGreaterThan(50).isSorted().doesNotHaveDuplicates();
+        assertThat(holders.stream().map(Lease::token))
+                .hasSizeGreaterThan(50)
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 }

@@ -50,22 +50,30 @@ class RecipesDocumentationTest {
 
     @BeforeAll
     static void start() throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-classpath", System.getProperty("java.class.path")));
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-classpath", System.getProperty("java.class.path")));
         List<String> names = new ArrayList<>();
         Matcher example = EXAMPLE.matcher(Files.readString(Path.of("src/docs/recipes.md")));
         while (example.find()) {
             names.add(example.group(2));
-            arguments.add(Files.writeString(directory.resolve(example.group(2) + ".java"), example.group(1)).toString());
+            arguments.add(Files.writeString(directory.resolve(example.group(2) + ".java"), example.group(1))
+                    .toString());
         }
-        assertThat(names).as("each example has a test here").containsExactly("Plain", "Report", "Orders", "Seats", "Shop");
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new))).isZero();
+        assertThat(names)
+                .as("each example has a test here")
+                .containsExactly("Plain", "Report", "Orders", "Seats", "Shop");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
         examples = new URLClassLoader(new URL[] {directory.toUri().toURL()});
 
         nodes = new TestNodes(directory);
         nodes.start(3);
         for (String id : List.of("node1", "node2", "node3")) {
-            Awaitility.await().atMost(Duration.ofSeconds(30))
-                    .until(() -> Http.put(nodes.url(id, "/kv/ready"), "yes", "If-None-Match", "*").status() == 412);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> Http.put(nodes.url(id, "/kv/ready"), "yes", "If-None-Match", "*")
+                                    .status()
+                            == 412);
         }
         kv = KvClient.connect(KvClientOptions.of(nodes.address("node1"), nodes.address("node2")));
     }
@@ -79,7 +87,10 @@ class RecipesDocumentationTest {
 
     /** Calls the only method of an example, and waits if it returns a future. */
     private static Object run(String example, Object... arguments) throws ReflectiveOperationException {
-        Method method = Stream.of(examples.loadClass(example).getDeclaredMethods()).filter(any -> !any.isSynthetic()).findFirst().orElseThrow();
+        Method method = Stream.of(examples.loadClass(example).getDeclaredMethods())
+                .filter(any -> !any.isSynthetic())
+                .findFirst()
+                .orElseThrow();
         method.setAccessible(true);
         Object result = method.invoke(null, arguments);
         return result instanceof Future<?> future ? await(future) : result;
@@ -114,7 +125,10 @@ class RecipesDocumentationTest {
 
     @Test
     void a_browser_keeps_its_session_when_one_of_two_shops_goes_down_with_its_node() throws Exception {
-        HttpClient browser = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager()).build();
+        HttpClient browser = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .cookieHandler(new CookieManager())
+                .build();
         HttpRequest first = cartOfShopIn("node1");
         HttpRequest second = cartOfShopIn("node2");
         HttpResponse.BodyHandler<String> text = HttpResponse.BodyHandlers.ofString();
@@ -125,13 +139,18 @@ class RecipesDocumentationTest {
         nodes.stop("node1");
         assertThatThrownBy(() -> browser.send(first, text)).isInstanceOf(IOException.class);
         assertThat(browser.send(second, text).body()).isEqualTo("Items: 4");
-        assertThat(Http.post(second.uri().toString(), "{}").body()).as("without the cookie").isEqualTo("Items: 1");
+        assertThat(Http.post(second.uri().toString(), "{}").body())
+                .as("without the cookie")
+                .isEqualTo("Items: 1");
     }
 
     private static HttpRequest cartOfShopIn(String node) throws ReflectiveOperationException {
         Vertx vertx = nodes.vertx(node);
         Router shop = (Router) run("Shop", vertx, KvClient.eventBus(vertx, node));
-        int port = await(vertx.createHttpServer().requestHandler(shop).listen(0, "127.0.0.1")).actualPort();
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/cart")).POST(HttpRequest.BodyPublishers.noBody()).build();
+        int port = await(vertx.createHttpServer().requestHandler(shop).listen(0, "127.0.0.1"))
+                .actualPort();
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/cart"))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
     }
 }

@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.testing.NoRounds;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -13,6 +12,7 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
 import io.kvorum.testing.ManualReplicas;
+import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.VirtualTime;

@@ -1,5 +1,7 @@
 package io.kvorum.replication;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.testing.Futures;
@@ -9,7 +11,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class KeyQueuesTest {
     private final VirtualTime time = new VirtualTime();

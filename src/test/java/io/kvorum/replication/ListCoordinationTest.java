@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.testing.NoRounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -12,6 +11,7 @@ import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
+import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -39,7 +39,8 @@ class ListCoordinationTest {
                     Retention.FOR_EVER),
             new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
             () -> ring,
-            null, new NoRounds());
+            null,
+            new NoRounds());
 
     private Record put(String key, String text) {
         Record record = Versions.first(key, "node1@1", 1_000, text);

@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.testing.NoRounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
@@ -11,6 +10,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.ManualReplicas;
+import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.Versions;

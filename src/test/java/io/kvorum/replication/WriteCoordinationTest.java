@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.testing.NoRounds;
 import static io.kvorum.replication.CoordinatorFixture.DEADLINE;
 import static io.kvorum.replication.CoordinatorFixture.PEER_TIMEOUT;
 import static io.kvorum.replication.CoordinatorFixture.exception;
@@ -14,6 +13,7 @@ import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.WriteAnswer;
+import io.kvorum.testing.NoRounds;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import java.util.List;
@@ -255,7 +255,8 @@ class WriteCoordinationTest {
                 () -> {
                     throw new IllegalStateException("no ring");
                 },
-                node.redelivery, new NoRounds());
+                node.redelivery,
+                new NoRounds());
 
         assertThat(broken.write(node.request(null, DEADLINE, false)).cause()).hasMessage("no ring");
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");

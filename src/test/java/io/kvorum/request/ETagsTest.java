@@ -31,7 +31,8 @@ class ETagsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", " ", ",", "\"\"", "W/", "\"a", "a:1\"", "\"a\" \"b\"", "*, \"a\"", "'*'", "\"ä\"", "\"a\nb\""})
+            strings = {"", " ", ",", "\"\"", "W/", "\"a", "a:1\"", "\"a\" \"b\"", "*, \"a\"", "'*'", "\"ä\"", "\"a\nb\""
+            })
     void what_names_nothing_clearly_is_refused(String text) {
         assertThatThrownBy(() -> ETags.ofIfMatch(text))
                 .isInstanceOf(KvorumException.class)

@@ -1,5 +1,7 @@
 package io.kvorum.request;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.ContextToken;
@@ -8,7 +10,6 @@ import io.kvorum.version.Versioned;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PlainAnswerTest {
     private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
@@ -17,24 +18,30 @@ class PlainAnswerTest {
     void answers_are_to_the_byte_what_the_generator_writes() {
         Seeds.forEach(500, (random, number) -> {
             String key = random.nextBoolean() ? "key" : RandomRecords.key(random);
-            Versioned state = switch (number % 3) {
-                case 0 -> Versions.first(key, "node1@1", number, "value").versioned();
-                case 1 -> Versions.ending(key, "node1@1", number, "value", 1).versioned();
-                default -> RandomRecords.versioned(random);
-            };
+            Versioned state =
+                    switch (number % 3) {
+                        case 0 ->
+                            Versions.first(key, "node1@1", number, "value").versioned();
+                        case 1 ->
+                            Versions.ending(key, "node1@1", number, "value", 1).versioned();
+                        default -> RandomRecords.versioned(random);
+                    };
             String context = ContextToken.of(state).encode(key);
             ReadAnswer read = new ReadAnswer(key, state, EVIDENCE);
             WriteAnswer write = new WriteAnswer(key, state, state.maxTimestamp(), EVIDENCE);
             boolean returnBody = random.nextBoolean();
 
             assertSame(AnswerJson.found(read, context), AnswerJson.foundWithETag(read, context));
-            assertSame(AnswerJson.written(write, context, returnBody), AnswerJson.writtenWithETag(write, context, returnBody));
+            assertSame(
+                    AnswerJson.written(write, context, returnBody),
+                    AnswerJson.writtenWithETag(write, context, returnBody));
         });
     }
 
     /** Answers with an ETag always come from the generator. */
     private static void assertSame(byte[] answer, byte[] withETag) {
         assertThat(new String(answer, StandardCharsets.UTF_8))
-                .isEqualTo(new String(withETag, StandardCharsets.UTF_8).replaceFirst("(?s),\"etag\":.*(?=,\"replicas\")", ""));
+                .isEqualTo(new String(withETag, StandardCharsets.UTF_8)
+                        .replaceFirst("(?s),\"etag\":.*(?=,\"replicas\")", ""));
     }
 }

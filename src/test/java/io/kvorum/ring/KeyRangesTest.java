@@ -16,7 +16,8 @@ class KeyRangesTest {
             List<String> nodes = List.of("a" + random.nextInt(), "b" + random.nextInt(), "c", "d");
             Ring ring = Ring.of(1, nodes, 1 + random.nextInt(8));
             int n = 1 + random.nextInt(4);
-            List<KeyRanges> all = nodes.stream().map(node -> KeyRanges.of(ring, node, n)).toList();
+            List<KeyRanges> all =
+                    nodes.stream().map(node -> KeyRanges.of(ring, node, n)).toList();
             assertThat(KeyRanges.inAtLeast(n, all)).isEqualTo(KeyRanges.ALL);
             assertThat(KeyRanges.inAtLeast(n + 1, all)).isEqualTo(KeyRanges.NONE);
             KeyRanges a = all.get(0);
@@ -26,7 +27,8 @@ class KeyRangesTest {
                 String key = "k" + random.nextInt();
                 boolean inA = ring.preferenceList(key, n).contains(nodes.get(0));
                 boolean inB = ring.preferenceList(key, n).contains(nodes.get(1));
-                assertThat(made.stream().map(set -> set.contains(key)).toList()).isEqualTo(List.of(inA, inA || inB, inA && inB, inA && !inB));
+                assertThat(made.stream().map(set -> set.contains(key)).toList())
+                        .isEqualTo(List.of(inA, inA || inB, inA && inB, inA && !inB));
             }
         });
     }
@@ -36,7 +38,8 @@ class KeyRangesTest {
         Ring ring = Ring.of(1, List.of("a", "b"), 1);
         Token first = ring.tokens().get(0);
         Token second = ring.tokens().get(1);
-        assertThat(KeyRanges.of(ring, second.node(), 1)).hasToString((first.position() + 1) + "-" + (second.position() + 1));
+        assertThat(KeyRanges.of(ring, second.node(), 1))
+                .hasToString((first.position() + 1) + "-" + (second.position() + 1));
         long at = KeyHash.hash("key");
         assertThat(KeyRanges.parse(at + "-" + (at + 1)).contains("key")).isTrue();
         assertThat(KeyRanges.parse("0-" + at).contains("key")).isFalse();

@@ -1,8 +1,8 @@
 package io.kvorum.testing;
 
-import io.kvorum.replication.KeyQueues;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
+import io.kvorum.replication.KeyQueues;
 import io.kvorum.replication.RoundPorts;
 import io.kvorum.replication.Voters;
 import io.kvorum.request.ReadAnswer;

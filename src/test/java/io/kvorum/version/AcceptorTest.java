@@ -1,11 +1,12 @@
 package io.kvorum.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class AcceptorTest {
     private static HybridTimestamp at(long millis) {
@@ -35,8 +36,10 @@ class AcceptorTest {
     void a_round_writes_unless_something_later_is_promised_or_held() {
         Versioned written = round(Versioned.empty(), "a", 5);
 
-        assertThat(List.of(Versioned.empty(), promise(5), written, plain("z", 5))).allMatch(held -> Acceptor.mayAccept(held, written));
-        assertThat(List.of(promise(6), written.promising(at(6)), plain("b", 6))).noneMatch(held -> Acceptor.mayAccept(held, written));
+        assertThat(List.of(Versioned.empty(), promise(5), written, plain("z", 5)))
+                .allMatch(held -> Acceptor.mayAccept(held, written));
+        assertThat(List.of(promise(6), written.promising(at(6)), plain("b", 6)))
+                .noneMatch(held -> Acceptor.mayAccept(held, written));
     }
 
     @Test

@@ -66,6 +66,7 @@ final class Canvass {
 
     /** What the nodes that answer said last, beside this node's own report. */
     Census census(Report own) {
-        return Census.of(own, contacts.values().stream().map(contact -> contact.heard).toList());
+        return Census.of(
+                own, contacts.values().stream().map(contact -> contact.heard).toList());
     }
 }

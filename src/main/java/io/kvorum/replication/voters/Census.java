@@ -21,7 +21,9 @@ record Census(Report own, Map<String, Report> reports) {
     /** @param heard with null for each node that does not answer */
     static Census of(Report own, List<Report> heard) {
         Map<String, Report> reports = new TreeMap<>();
-        heard.stream().filter(Objects::nonNull).forEach(report -> reports.put(report.voter().id(), report));
+        heard.stream()
+                .filter(Objects::nonNull)
+                .forEach(report -> reports.put(report.voter().id(), report));
         reports.put(own.voter().id(), own);
         return new Census(own, reports);
     }
@@ -61,8 +63,12 @@ record Census(Report own, Map<String, Report> reports) {
 
     /** The members as a list that replaces all that were reported; only when none is {@link #absentMembers absent}. */
     VoterLists founding(boolean confirmed, Entropy entropy) {
-        long most = reports.values().stream().mapToLong(report -> report.lists().confirmations()).max().orElse(0);
-        List<Voter> voters = own.members().stream().map(id -> reports.get(id).voter()).toList();
+        long most = reports.values().stream()
+                .mapToLong(report -> report.lists().confirmations())
+                .max()
+                .orElse(0);
+        List<Voter> voters =
+                own.members().stream().map(id -> reports.get(id).voter()).toList();
         return VoterLists.founded(confirmed ? most + 1 : 0, new VoterList(voters), entropy);
     }
 
@@ -93,7 +99,9 @@ record Census(Report own, Map<String, Report> reports) {
     /** Whether the list in force names the members, as they are now. */
     boolean isUpToDate() {
         return !lists().isEmpty()
-                && lists().inForce().voters().equals(own.members().stream().map(this::candidate).toList());
+                && lists().inForce()
+                        .voters()
+                        .equals(own.members().stream().map(this::candidate).toList());
     }
 
     /** Whether nothing is left to do. */
@@ -109,7 +117,9 @@ record Census(Report own, Map<String, Report> reports) {
     }
 
     private boolean supports(Report report) {
-        return report != null && report.lists().endsLike(lists()) && report.members().equals(own.members());
+        return report != null
+                && report.lists().endsLike(lists())
+                && report.members().equals(own.members());
     }
 
     /**
@@ -119,7 +129,9 @@ record Census(Report own, Map<String, Report> reports) {
      *     end even when the members need none any more
      */
     VoterList nextList(int n, VoterList accepted) {
-        if (lists().isEmpty() || !lists().inForce().has(own.voter()) || supporters().size() < lists().inForce().majority()) {
+        if (lists().isEmpty()
+                || !lists().inForce().has(own.voter())
+                || supporters().size() < lists().inForce().majority()) {
             return null;
         }
         return isUpToDate() || !hasEnoughMembers(n) || !awaitedNewcomers().isEmpty()

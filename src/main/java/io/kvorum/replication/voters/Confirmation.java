@@ -17,20 +17,25 @@ final class Confirmation {
         List<String> members = census.own().members();
         String self = census.own().voter().id();
         if (!members.contains(self)) {
-            throw new KvorumException(FailureCode.MEMBER_CONFLICT, "Node " + self + " is no member: ask a member to confirm");
+            throw new KvorumException(
+                    FailureCode.MEMBER_CONFLICT, "Node " + self + " is no member: ask a member to confirm");
         }
         if (!census.hasEnoughMembers(n)) {
-            throw new KvorumException(FailureCode.MEMBER_CONFLICT, Hindrance.tooFew(census, n).text());
+            throw new KvorumException(
+                    FailureCode.MEMBER_CONFLICT, Hindrance.tooFew(census, n).text());
         }
         if (!census.absentMembers().isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    Hindrance.awaiting("A confirmation needs all members", census.absentMembers()).text());
+                    Hindrance.awaiting("A confirmation needs all members", census.absentMembers())
+                            .text());
         }
         if (census.isUpToDate() && census.allHaveReceived()) {
             return false;
         }
-        List<String> outside = census.reports().keySet().stream().filter(id -> !members.contains(id)).toList();
+        List<String> outside = census.reports().keySet().stream()
+                .filter(id -> !members.contains(id))
+                .toList();
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,

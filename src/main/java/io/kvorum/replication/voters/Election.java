@@ -31,7 +31,8 @@ final class Election {
         boolean[] granted = new boolean[1];
         return file.change(state -> {
                     granted[0] = motion.to().equals(state.voter())
-                            && motion.after().equals(state.lists().id(state.lists().last()))
+                            && motion.after()
+                                    .equals(state.lists().id(state.lists().last()))
                             && state.pledge().grants(motion.ballot(), motion.list());
                     return granted[0] ? state.with(state.pledge().after(motion.ballot(), motion.list())) : state;
                 })

@@ -11,7 +11,8 @@ import java.util.List;
  * @param mayPass whether it may be over in a moment although nobody does anything
  */
 record Hindrance(String text, boolean mayPass) {
-    static final Hindrance STARTING = new Hindrance("The node has just started, and waits to hear from another member", true);
+    static final Hindrance STARTING =
+            new Hindrance("The node has just started, and waits to hear from another member", true);
     static final Hindrance DISK = new Hindrance("The node cannot write voters.json: make room on its disk", false);
 
     private static final String CONFIRM = "stop for good every node that is no member, and run: kvorum cluster confirm";
@@ -31,7 +32,9 @@ record Hindrance(String text, boolean mayPass) {
                     : awaiting("The first voter list needs all members", census.absentMembers());
         }
         if (!census.rivals().isEmpty()) {
-            return new Hindrance("Another voter list is in force at " + names(census.rivals()) + ". If that lasts, " + CONFIRM, true);
+            return new Hindrance(
+                    "Another voter list is in force at " + names(census.rivals()) + ". If that lasts, " + CONFIRM,
+                    true);
         }
         if (!census.isUpToDate()) {
             return ofElection(census);
@@ -41,8 +44,9 @@ record Hindrance(String text, boolean mayPass) {
 
     static Hindrance tooFew(Census census, int n) {
         return new Hindrance(
-                "Conditional writes need " + VoterList.majorityOf(n) + " members with quorum.n = " + n + ", and the cluster has "
-                        + census.own().members().size() + ": add a node with kvorum server --join",
+                "Conditional writes need " + VoterList.majorityOf(n) + " members with quorum.n = " + n
+                        + ", and the cluster has " + census.own().members().size()
+                        + ": add a node with kvorum server --join",
                 false);
     }
 
@@ -50,7 +54,8 @@ record Hindrance(String text, boolean mayPass) {
         return new Hindrance(
                 absent.isEmpty()
                         ? need + ", and is being made"
-                        : need + ", and waits for " + names(absent) + ": start each, or remove it with kvorum cluster leave",
+                        : need + ", and waits for " + names(absent)
+                                + ": start each, or remove it with kvorum cluster leave",
                 true);
     }
 
@@ -60,10 +65,13 @@ record Hindrance(String text, boolean mayPass) {
         if (supporters.size() >= voters.majority()) {
             return awaiting("The next voter list needs its new members", census.awaitedNewcomers());
         }
-        List<Voter> others = voters.voters().stream().filter(voter -> !supporters.contains(voter)).toList();
+        List<Voter> others = voters.voters().stream()
+                .filter(voter -> !supporters.contains(voter))
+                .toList();
         return new Hindrance(
-                "The next voter list needs " + voters.majority() + " of the voters " + names(voters.ids()) + ", and waits for "
-                        + described(census, others) + ". Bring them back with their data. If you cannot, " + CONFIRM,
+                "The next voter list needs " + voters.majority() + " of the voters " + names(voters.ids())
+                        + ", and waits for " + described(census, others)
+                        + ". Bring them back with their data. If you cannot, " + CONFIRM,
                 true);
     }
 
@@ -80,7 +88,9 @@ record Hindrance(String text, boolean mayPass) {
     }
 
     private static String described(Census census, List<Voter> voters) {
-        return names(voters.stream().map(voter -> voter.id() + " (" + fate(census, voter) + ")").toList());
+        return names(voters.stream()
+                .map(voter -> voter.id() + " (" + fate(census, voter) + ")")
+                .toList());
     }
 
     private static String fate(Census census, Voter voter) {

@@ -71,7 +71,9 @@ final class Intake {
 
     /** The next {@link #goOn} asks the sources again that failed. */
     void tryAgain() {
-        sources.values().stream().filter(source -> source.trouble != null && !source.pulling).forEach(source -> source.askedBy = null);
+        sources.values().stream()
+                .filter(source -> source.trouble != null && !source.pulling)
+                .forEach(source -> source.askedBy = null);
     }
 
     void stop() {
@@ -85,7 +87,8 @@ final class Intake {
             Source source = sources.computeIfAbsent(from.id(), first -> new Source());
             if (!source.pulling && !Objects.equals(source.askedBy, census.reportOf(from))) {
                 source.askedBy = census.reportOf(from);
-                KeyRanges keys = census.offer(from, number, placement).within(lacking).minus(source.given);
+                KeyRanges keys =
+                        census.offer(from, number, placement).within(lacking).minus(source.given);
                 if (!keys.isEmpty()) {
                     pull(source, new Pull(from, number, list, keys, null));
                 }
@@ -96,7 +99,9 @@ final class Intake {
             KeyRanges received = KeyRanges.inAtLeast(
                     census.sourcesNeeded(number, placement.n()),
                     sources.values().stream().map(source -> source.given).toList());
-            file.change(state -> isNeededBy(state) ? state.with(state.franchise().received(number, received, placement)) : state)
+            file.change(state -> isNeededBy(state)
+                            ? state.with(state.franchise().received(number, received, placement))
+                            : state)
                     .onFailure(notSaved -> counted = false);
         }
     }
@@ -105,7 +110,8 @@ final class Intake {
         source.pulling = true;
         ports.pull(pull)
                 .compose(page -> page == null || stopped
-                        ? Future.<TransferPage>failedFuture("Node " + pull.from().id() + " gives no keys at present")
+                        ? Future.<TransferPage>failedFuture(
+                                "Node " + pull.from().id() + " gives no keys at present")
                         : ports.receive(page.records()).map(page))
                 .onComplete(page -> merged(source, pull, page), failure -> {
                     source.pulling = false;

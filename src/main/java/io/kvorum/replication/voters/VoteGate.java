@@ -19,7 +19,14 @@ public final class VoteGate implements Voters {
     private View view;
 
     /** What follows from one state of the voter and one member list. */
-    private record View(VoterState state, Ring members, String list, Ring ring, boolean votersAreMembers, boolean isVoter, KeyRanges lacking) {
+    private record View(
+            VoterState state,
+            Ring members,
+            String list,
+            Ring ring,
+            boolean votersAreMembers,
+            boolean isVoter,
+            KeyRanges lacking) {
         static View of(VoterState state, Ring members) {
             VoterLists lists = state.lists();
             boolean same = lists.inForce().ids().equals(members.nodes());
@@ -37,7 +44,10 @@ public final class VoteGate implements Voters {
         List<String> replicas(String key) {
             int n = state.placement().n();
             List<String> voters = ring.preferenceList(key, n).nodes();
-            return votersAreMembers || voters.equals(members.preferenceList(key, n).nodes()) ? voters : null;
+            return votersAreMembers
+                            || voters.equals(members.preferenceList(key, n).nodes())
+                    ? voters
+                    : null;
         }
     }
 
@@ -78,7 +88,10 @@ public final class VoteGate implements Voters {
             return watch.refuse("does not go by the voter list of the round");
         }
         List<String> replicas = now.replicas(key);
-        if (replicas == null || !now.isVoter() || !replicas.contains(now.state().voter().id()) || now.lacking().contains(key)) {
+        if (replicas == null
+                || !now.isVoter()
+                || !replicas.contains(now.state().voter().id())
+                || now.lacking().contains(key)) {
             return watch.refuse("has no vote on the key");
         }
         return readGate.refusal(key);

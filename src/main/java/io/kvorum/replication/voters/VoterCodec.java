@@ -73,7 +73,8 @@ public final class VoterCodec {
     }
 
     public static byte[] encode(Consent consent) {
-        return with(consent.pledge(), new SealedJson().put("granted", consent.granted() ? 1 : 0)).seal();
+        return with(consent.pledge(), new SealedJson().put("granted", consent.granted() ? 1 : 0))
+                .seal();
     }
 
     public static byte[] encode(Pull pull) {
@@ -87,10 +88,12 @@ public final class VoterCodec {
     }
 
     public static VoterState state(byte[] line) throws MalformedRecordException {
-        return read(line, json -> new VoterState(
-                new Placement(Math.toIntExact(json.number("n")), Math.toIntExact(json.number("vnodes"))),
-                franchise(json),
-                pledge(json)));
+        return read(
+                line,
+                json -> new VoterState(
+                        new Placement(Math.toIntExact(json.number("n")), Math.toIntExact(json.number("vnodes"))),
+                        franchise(json),
+                        pledge(json)));
     }
 
     public static Report report(byte[] line) throws MalformedRecordException {
@@ -98,8 +101,13 @@ public final class VoterCodec {
     }
 
     public static Motion motion(byte[] line) throws MalformedRecordException {
-        return read(line, json -> new Motion(
-                Voter.parse(json.text("to")), json.text("after"), ballot(json, "ballot"), listOrNull(json.text("list"))));
+        return read(
+                line,
+                json -> new Motion(
+                        Voter.parse(json.text("to")),
+                        json.text("after"),
+                        ballot(json, "ballot"),
+                        listOrNull(json.text("list"))));
     }
 
     public static Consent consent(byte[] line) throws MalformedRecordException {
@@ -107,12 +115,14 @@ public final class VoterCodec {
     }
 
     public static Pull pull(byte[] line) throws MalformedRecordException {
-        return read(line, json -> new Pull(
-                Voter.parse(json.text("from")),
-                json.number("number"),
-                json.text("list"),
-                KeyRanges.parse(json.text("keys")),
-                json.text("cursor").isEmpty() ? null : json.text("cursor")));
+        return read(
+                line,
+                json -> new Pull(
+                        Voter.parse(json.text("from")),
+                        json.number("number"),
+                        json.text("list"),
+                        KeyRanges.parse(json.text("keys")),
+                        json.text("cursor").isEmpty() ? null : json.text("cursor")));
     }
 
     private static SealedJson fields(Franchise franchise) {

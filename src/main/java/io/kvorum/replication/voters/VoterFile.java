@@ -32,7 +32,13 @@ final class VoterFile {
     private record Change(UnaryOperator<VoterState> step, Promise<VoterState> done) {}
 
     /** @param stored null when there is no file */
-    VoterFile(String self, Placement placement, VoterState stored, Function<VoterState, Future<Void>> save, Entropy entropy, Runnable whenChanged) {
+    VoterFile(
+            String self,
+            Placement placement,
+            VoterState stored,
+            Function<VoterState, Future<Void>> save,
+            Entropy entropy,
+            Runnable whenChanged) {
         this.self = self;
         this.placement = placement;
         this.state = stored;

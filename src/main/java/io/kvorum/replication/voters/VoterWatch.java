@@ -71,7 +71,14 @@ public final class VoterWatch {
      * @param levelReached whether all members know conditional writes; nothing is sent or written before
      * @param trusted whether it is known if the node holds what it once acknowledged
      */
-    public record Host(String id, Placement placement, Supplier<Topology> topology, BooleanSupplier levelReached, BooleanSupplier trusted, Scheduler scheduler, Entropy entropy) {}
+    public record Host(
+            String id,
+            Placement placement,
+            Supplier<Topology> topology,
+            BooleanSupplier levelReached,
+            BooleanSupplier trusted,
+            Scheduler scheduler,
+            Entropy entropy) {}
 
     /** @param stored as it is on disk; null when there is nothing */
     public VoterWatch(Host host, VoterState stored, VoterPorts ports) {
@@ -103,7 +110,8 @@ public final class VoterWatch {
 
     private Report report() {
         Topology topology = host.topology().get();
-        return new Report(state().franchise(), topology.memberIds(), topology.departed().size());
+        return new Report(
+                state().franchise(), topology.memberIds(), topology.departed().size());
     }
 
     /** This node lost data, and with them its vote. */
@@ -130,7 +138,8 @@ public final class VoterWatch {
             Census census = canvass.census(report());
             // A node that has left still takes clients' requests, and nobody tells it of later lists.
             boolean curious = !census.isAtRest() || !topology.isMember(host.id());
-            canvass.askAgain(node -> topology.isMember(node) ? curious || !census.answers(node) : quiet <= PATIENT_BEATS);
+            canvass.askAgain(
+                    node -> topology.isMember(node) ? curious || !census.answers(node) : quiet <= PATIENT_BEATS);
             intakes.values().forEach(Intake::tryAgain);
         }
         goOn();
@@ -161,7 +170,8 @@ public final class VoterWatch {
         if (file.isIdle()) {
             decide(census);
         }
-        List<String> troubles = intakes.values().stream().flatMap(Intake::troubles).distinct().toList();
+        List<String> troubles =
+                intakes.values().stream().flatMap(Intake::troubles).distinct().toList();
         show(own.lists(), Hindrance.of(census, host.placement().n(), troubles));
     }
 
@@ -201,7 +211,8 @@ public final class VoterWatch {
         } else if (!electing && nextList(census) != null) {
             electing = true;
             // Proposers that begin together refuse each other, so all but one wait a moment.
-            boolean leads = failedElections == 0 && census.supporters().get(0).equals(census.own().voter());
+            boolean leads = failedElections == 0
+                    && census.supporters().get(0).equals(census.own().voter());
             host.scheduler().after(leads ? 0 : backoff.delayMillis(failedElections + 1), this::elect);
         }
     }
@@ -231,8 +242,10 @@ public final class VoterWatch {
             return;
         }
         Hindrance hindrance = file.isFailing() ? Hindrance.DISK : found;
-        boolean moves = beats - newsBeat <= EAGER_BEATS || intakes.values().stream().anyMatch(Intake::isFlowing);
-        status = new VotingStatus(name, moves && hindrance.mayPass() ? VotingStatus.CHANGING : VotingStatus.WAITING, hindrance.text());
+        boolean moves =
+                beats - newsBeat <= EAGER_BEATS || intakes.values().stream().anyMatch(Intake::isFlowing);
+        status = new VotingStatus(
+                name, moves && hindrance.mayPass() ? VotingStatus.CHANGING : VotingStatus.WAITING, hindrance.text());
         if (!moves && beats - refusalBeat <= EAGER_BEATS && !hindrance.text().equals(warned)) {
             warned = hindrance.text();
             ports.stalled(warned);
@@ -285,13 +298,17 @@ public final class VoterWatch {
     /** Answers a step of an election; with null while this node cannot take part. */
     public Future<Consent> consider(Motion motion) {
         return takesPart()
-                ? election.consider(motion).map(consent -> takesPart() ? consent : null).otherwiseEmpty()
+                ? election.consider(motion)
+                        .map(consent -> takesPart() ? consent : null)
+                        .otherwiseEmpty()
                 : Future.succeededFuture();
     }
 
     /** Whether this node's reserved keys count for the one who asks so. */
     public boolean gives(Pull pull) {
-        return takesPart() && state().voter().equals(pull.from()) && Census.gives(state().lists(), pull.number(), pull.list());
+        return takesPart()
+                && state().voter().equals(pull.from())
+                && Census.gives(state().lists(), pull.number(), pull.list());
     }
 
     /**
@@ -305,12 +322,14 @@ public final class VoterWatch {
             return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, hindrance.text()));
         }
         Report own = report();
-        List<Future<Report>> answers = others(own).stream().map(node -> exchange(node, own)).toList();
+        List<Future<Report>> answers =
+                others(own).stream().map(node -> exchange(node, own)).toList();
         return Future.all(answers).compose(all -> {
             if (!takesPart()) {
                 return confirm();
             }
-            Census census = Census.of(report(), answers.stream().map(Future::result).toList());
+            Census census =
+                    Census.of(report(), answers.stream().map(Future::result).toList());
             return Confirmation.isNeeded(census, host.placement().n())
                     ? file.learn(census.founding(true, host.entropy())).mapEmpty()
                     : Future.succeededFuture();

@@ -235,7 +235,8 @@ public final class Packer {
             timestamps += in.number();
             in.skipValue();
         }
-        // Rounds write one dot with several timestamps. Their keys have an attribute, and all others keep the released hash.
+        // Rounds write one dot with several timestamps. Their keys have an attribute, and all others keep the released
+        // hash.
         return in.hasMore() ? XXH3.hashLongToLong((hash + timestamps) ^ in.hash(XXH3)) : hash;
     }
 

@@ -1,11 +1,12 @@
 package io.kvorum.replication.repair;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class OpenPromisesTest {
     @Test

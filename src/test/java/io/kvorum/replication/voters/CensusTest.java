@@ -29,7 +29,8 @@ class CensusTest {
 
     /** Each letter is a voter. */
     static VoterList list(String ids) {
-        return new VoterList(ids.chars().mapToObj(id -> voter(Character.toString(id))).toList());
+        return new VoterList(
+                ids.chars().mapToObj(id -> voter(Character.toString(id))).toList());
     }
 
     private static Franchise whole(String id, VoterLists lists) {
@@ -38,7 +39,9 @@ class CensusTest {
 
     /** As the first node sees it. */
     private static Census census(String members, long departed, Franchise... nodes) {
-        List<Report> reports = Stream.of(nodes).map(node -> new Report(node, list(members).ids(), departed)).toList();
+        List<Report> reports = Stream.of(nodes)
+                .map(node -> new Report(node, list(members).ids(), departed))
+                .toList();
         return Census.of(reports.get(0), reports);
     }
 
@@ -69,15 +72,18 @@ class CensusTest {
 
     @Test
     void voter_that_has_less_than_it_once_reported_takes_a_new_mark() {
-        assertThat(whole("a", abc).learn(abd.asSettled(), PLACEMENT, entropy).voter()).isNotEqualTo(voter("a"));
-        assertThat(whole("a", abd).learn(abd.asSettled(), PLACEMENT, entropy).voter()).isEqualTo(voter("a"));
+        assertThat(whole("a", abc).learn(abd.asSettled(), PLACEMENT, entropy).voter())
+                .isNotEqualTo(voter("a"));
+        assertThat(whole("a", abd).learn(abd.asSettled(), PLACEMENT, entropy).voter())
+                .isEqualTo(voter("a"));
     }
 
     @Test
     void confirmed_list_replaces_all_elected_ones_and_leaves_nobody_a_vote() {
         VoterLists confirmed = census("ab", 2, whole("a", abc), whole("b", abd)).founding(true, entropy);
         assertThat(confirmed.merge(abd)).isEqualTo(confirmed);
-        assertThat(whole("b", abd).learn(confirmed, PLACEMENT, entropy)).isEqualTo(new Franchise(voter("b"), confirmed, Map.of(1L, KeyRanges.ALL)));
+        assertThat(whole("b", abd).learn(confirmed, PLACEMENT, entropy))
+                .isEqualTo(new Franchise(voter("b"), confirmed, Map.of(1L, KeyRanges.ALL)));
     }
 
     @Test

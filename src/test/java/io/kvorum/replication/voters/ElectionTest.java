@@ -74,7 +74,9 @@ class ElectionTest {
             private Future<Consent> send(Motion motion) {
                 Promise<Consent> answer = Promise.promise();
                 for (int copies = isUnlucky() ? 2 * random.nextInt(2) : 1; copies > 0; copies--) {
-                    underWay.add(() -> nodes.get(motion.to().id()).election.consider(motion)
+                    underWay.add(() -> nodes.get(motion.to().id())
+                            .election
+                            .consider(motion)
                             .onComplete(said -> later(() -> answer.tryComplete(isUnlucky() ? null : said.result()))));
                 }
                 return answer.future();
