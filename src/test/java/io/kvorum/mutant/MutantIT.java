@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Plants one bug after the other and lets the checks find it; what found which is written to {@code target/mutants.md}.
- * {@code -Dmutant=name} plants that one only. {@code -Dmutant.control=true} lets each check that noticed look at the real code
+ * {@code -Dmutant=name} plants that one only, or all whose names fit that pattern. {@code -Dmutant.control=true} lets each check that noticed look at the real code
  * too. {@code -Dmutant.from=S} looks from that seed on instead of trying the seed first that is known to find it; from 1 on it
  * must be that seed that finds it.
  */
@@ -106,7 +106,7 @@ class MutantIT {
     private static List<Mutant> chosen() {
         String only = System.getProperty("mutant");
         List<Mutant> chosen = Mutants.ALL.stream()
-                .filter(mutant -> only == null || mutant.name().equals(only))
+                .filter(mutant -> only == null || mutant.name().matches(only))
                 .toList();
         assertThat(chosen)
                 .as("mutants called %s; there are %s", only, Mutants.ALL)

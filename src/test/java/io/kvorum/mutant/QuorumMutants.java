@@ -172,8 +172,8 @@ final class QuorumMutants {
             Mutant.of("moved-read-not-repeated", "A read is answered by replicas that are none any more.")
                     .in(
                             COORDINATOR,
-                            ".compose(answer -> replicasIfMoved(request.key(), asOf, ring.get()) == null",
-                            ".compose(answer -> asOf != null")
+                            "replicasIfMoved(request.key(), asOf, ring.get()) == null",
+                            "true")
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a read in 2,500 seeds"));

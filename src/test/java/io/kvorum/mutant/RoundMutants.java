@@ -1,0 +1,73 @@
+package io.kvorum.mutant;
+
+import java.util.List;
+
+/** How replicas promise and vote, and what the coordinator of a round makes of it. */
+final class RoundMutants {
+    private static final String ACCEPTOR = "version/Acceptor.java";
+    private static final String TALLY = "quorum/VoteTally.java";
+    private static final String PROPOSAL = "replication/Proposal.java";
+    private static final String COORDINATION = "replication/RoundCoordination.java";
+    private static final String RETENTION = "replication/Retention.java";
+    private static final String PURGE = "replication/repair/TombstonePurge.java";
+    private static final String SCHEDULES = "sim.RoundSchedulesTest";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("copy-ignores-promise", "A replica takes a copy that is older than its promise.")
+                    .in(ACCEPTOR, "keepsPromise(held, copy.last())", "true")
+                    .caughtByTest(SCHEDULES, "the copy must arrive between the two steps of a round"),
+            Mutant.of("copy-ties-with-promise", "A replica takes a plain write that has exactly the timestamp of its promise.")
+                    .in(ACCEPTOR, " && offered.isOfRound()", "")
+                    .caughtByTest(SCHEDULES, "two nodes must mint the same timestamp"),
+            Mutant.of("reserved-key-acks-plain-write", "A replica with a promise acknowledges a plain write.")
+                    .in(ACCEPTOR, "copy.isReserved() && !copy", "!copy.isReserved() || !copy")
+                    .caughtByTest(SCHEDULES, "the write must arrive between the two steps of a key's first round"),
+            Mutant.of("answer-from-minority", "A round that changes nothing answers without writing what it found.")
+                    .in(
+                            COORDINATION,
+                            "write(proposal.next(votes.merged(), round, votes.nowMillis()))",
+                            "{ Versioned next = proposal.next(votes.merged(), round, votes.nowMillis());"
+                                    + " if (proposal.standsIn(next)) { write(next); } else { end(next, votes); } }")
+                    .caughtByTest(SCHEDULES, "a write must stay on one replica"),
+            Mutant.of("same-etag-is-settled", "Replicas count as agreed when they hold one dot with different timestamps.")
+                    .in(TALLY, "one.timestamp().equals(other.timestamp())", "true")
+                    .caughtByTest(SCHEDULES, "three rounds in a row must each reach one replica"),
+            Mutant.of("open-promise-is-settled", "Replicas count as agreed although one has promised a later round.")
+                    .in(TALLY, " && !open", "")
+                    .caughtByTest(SCHEDULES, "a record must be handed over between the two steps of a round"),
+            Mutant.of("retry-writes-again", "A write is tried again although its dot may have stood and been replaced.")
+                    .in(PROPOSAL, "found.context().covers(dot)", "false")
+                    .caughtByTest(SCHEDULES, "others must read and delete the value before the retry"),
+            Mutant.of("covered-is-success", "A write counts as done when the key's context covers its dot.")
+                    .in(PROPOSAL, "state.last().dot().equals(dot)", "mayBeWritten() && state.context().covers(dot)")
+                    .caughtByTest(SCHEDULES, "a write on one replica must be overwritten before its retry"),
+            Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
+                    .in("storage/StorageEngine.java", "wallMillis), sequence)", "wallMillis), written == null ? 0 : sequence)")
+                    .caughtByTest(SCHEDULES, "a replica must lose power and be back while two rounds are open"),
+            Mutant.of("purge-ignores-promise", "An old tombstone is removed with a young promise beside it.")
+                    .in(RETENTION, ".latest().millis()", ageOf("record", "!="))
+                    .in(PURGE, ".latest().millis()", ageOf("held.record()", "!="))
+                    .caughtByTest(SCHEDULES, "a round must be open when the tombstone is due"),
+            Mutant.of("purge-takes-bare-promise", "A promise without a record is removed however young it is.")
+                    .in(RETENTION, ".latest().millis()", ageOf("record", "=="))
+                    .in(PURGE, ".latest().millis()", ageOf("held.record()", "=="))
+                    .caughtByTest(SCHEDULES, "a key's first round must stay open during a purge"),
+            Mutant.of("end-not-written-down", "A linearizable read tells that a value has ended, and does not write that down.")
+                    .in(TALLY, " && !ended", "")
+                    .in(COORDINATION, "end(votes.merged(),", "end(votes.merged().shownAt(votes.nowMillis()),")
+                    .caughtByTest(SCHEDULES, "the next read must ask only slower clocks"),
+            Mutant.of("promise-keeps-hand-over-out", "A replica that receives a key refuses a record that is older than its promise.")
+                    .in("storage/StorageEngine.java", "received || !limits", "!limits")
+                    .caughtByTest(SCHEDULES, "the promise must come before the record"),
+            Mutant.of("digest-ignores-timestamps", "Replicas that hold one dot with different timestamps have the same digests.")
+                    .in("storage/table/Packer.java", "(hash + timestamps)", "hash")
+                    .caughtByTest(SCHEDULES, "nobody must read the key"));
+
+    private RoundMutants() {}
+
+    /** The time of a record without its promise if its last write compares so with null, else with it. */
+    private static String ageOf(String record, String comparison) {
+        return ".maxTimestamp().max(%1$s.versioned().last() %2$s null ? %1$s.versioned().maxTimestamp() : %1$s.versioned().promised()).millis()"
+                .formatted(record, comparison);
+    }
+}
