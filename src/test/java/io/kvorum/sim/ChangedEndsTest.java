@@ -140,6 +140,8 @@ class ChangedEndsTest {
         int run() {
             cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
             assertThat(cluster.time().runUntil(this::isUp, 60 * SECOND)).isTrue();
+            // A node that was called while it still started counts as down until the next ping.
+            cluster.time().run(2 * SECOND);
             for (SimNode node : cluster.nodes()) {
                 node.clock().skew((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
             }
