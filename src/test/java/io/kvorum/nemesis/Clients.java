@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Clients that work side by side until they are closed: each calls any node, waits for its answer, thinks, calls again.
@@ -39,20 +40,33 @@ final class Clients implements AutoCloseable {
     static Clients start(NemesisCluster cluster, int count, long seed) {
         Clients clients = new Clients(cluster);
         for (int i = 0; i < count; i++) {
-            Random random = new Random(seed + 1_000 + i);
             NemesisClient client = new NemesisClient(cluster, "client" + i);
-            Thread thread = new Thread(() -> clients.work(client, random), "nemesis client " + i);
-            thread.setDaemon(true);
-            thread.start();
-            clients.threads.add(thread);
+            clients.add(seed, random -> clients.anyCall(client, random));
         }
         return clients;
     }
 
-    private void work(NemesisClient client, Random random) {
+    /** The same with clients that make other calls, and choose their keys themselves. */
+    static Clients start(NemesisCluster cluster, int count, long seed, Consumer<Random> anyCall) {
+        Clients clients = new Clients(cluster);
+        for (int i = 0; i < count; i++) {
+            clients.add(seed, anyCall);
+        }
+        return clients;
+    }
+
+    private void add(long seed, Consumer<Random> anyCall) {
+        Random random = new Random(seed + 1_000 + threads.size());
+        Thread thread = new Thread(() -> work(anyCall, random), "nemesis client " + threads.size());
+        thread.setDaemon(true);
+        thread.start();
+        threads.add(thread);
+    }
+
+    private void work(Consumer<Random> anyCall, Random random) {
         try {
             while (!closed) {
-                anyCall(client, random);
+                anyCall.accept(random);
                 calls.incrementAndGet();
                 LockSupport.parkNanos(random.nextInt(LONGEST_THOUGHT_MILLIS * 1_000_000));
             }

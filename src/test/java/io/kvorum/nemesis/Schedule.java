@@ -66,6 +66,13 @@ record Schedule(int smallDiskNode, List<Round> rounds) {
         return new Schedule(smallDiskNode, rounds);
     }
 
+    /** The same strikes, each alone and when every node works. */
+    Schedule oneByOne() {
+        return new Schedule(
+                smallDiskNode,
+                rounds.stream().flatMap(round -> round.strikes().stream()).map(strike -> new Round(true, List.of(strike))).toList());
+    }
+
     private static List<Strike.Kind> others(Random random, Set<Strike.Kind> kinds, int wanted) {
         List<Strike.Kind> each = new ArrayList<>(kinds);
         each.remove(Strike.Kind.KILL);

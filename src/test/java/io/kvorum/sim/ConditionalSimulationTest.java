@@ -9,8 +9,11 @@ import org.junit.jupiter.api.Test;
 class ConditionalSimulationTest {
     private static final int DEFAULT_SEEDS = 4;
 
-    /** On average, so 200 seeds judge 10,000 or more. */
-    private static final int FEWEST_HISTORIES_OF_A_SEED = 50;
+    /** A seed has some 70 histories, but a single one may have none. */
+    private static final int FEWEST_HISTORIES_OF_A_SEED = 30;
+
+    private static final int SEEDS_OF_A_PROOF = 160;
+    private static final int HISTORIES_OF_A_PROOF = 10_000;
 
     @BeforeEach
     void requireGo() {
@@ -22,6 +25,10 @@ class ConditionalSimulationTest {
         new SeedTest("conditional", ConditionalSimulationTest.class, DEFAULT_SEEDS, Simulation::runConditional).run(run -> {
             run.coverage().requireAll("round failed", "client heard outcome_unknown", "plain write that rounds must see");
             Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
+            if (run.seeds() >= SEEDS_OF_A_PROOF) {
+                Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
+                run.coverage().requireAll("confirmed", "disk wiped", "salvaged", "node let go", "purge of a register asked");
+            }
         });
     }
 }

@@ -16,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * One running node as a stranger sees it: plain HTTP, none of our own classes on the way. Calls block until the node answered,
@@ -38,8 +39,9 @@ public record NodeApi(URI base) {
      *     answer, {@link #LATE} when no answer came in time
      * @param text the body as it came, the empty string when there is none
      * @param body the JSON in it, a missing node when there is none
+     * @param etag that header as it came, null without it
      */
-    public record Answer(int status, String text, JsonNode body) {
+    public record Answer(int status, String text, JsonNode body, String etag) {
         public static final int NOT_SENT = 0;
         public static final int BROKEN = 1;
         public static final int LATE = 2;
@@ -115,7 +117,14 @@ public record NodeApi(URI base) {
      * @param patience how long to wait for the answer
      */
     public Answer call(String method, String pathAndQuery, JsonNode json, Duration patience) {
-        return send(HttpRequest.newBuilder(base.resolve(pathAndQuery))
+        return call(method, pathAndQuery, Map.of(), json, patience);
+    }
+
+    /** The same with these headers. */
+    public Answer call(String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
+        HttpRequest.Builder request = request(pathAndQuery);
+        headers.forEach(request::header);
+        return send(request
                 .timeout(patience)
                 .header("Content-Type", "application/json")
                 .method(method, json == null ? BodyPublishers.noBody() : BodyPublishers.ofString(json.toString())));
@@ -128,7 +137,7 @@ public record NodeApi(URI base) {
     private static Answer send(HttpRequest.Builder request) {
         try {
             HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body(), parse(response.body()));
+            return new Answer(response.statusCode(), response.body(), parse(response.body()), response.headers().firstValue("ETag").orElse(null));
         } catch (ConnectException e) {
             return none(Answer.NOT_SENT);
         } catch (HttpTimeoutException e) {
@@ -142,7 +151,7 @@ public record NodeApi(URI base) {
     }
 
     private static Answer none(int status) {
-        return new Answer(status, "", MissingNode.getInstance());
+        return new Answer(status, "", MissingNode.getInstance(), null);
     }
 
     private static JsonNode parse(String body) {
