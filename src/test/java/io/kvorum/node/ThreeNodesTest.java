@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.version.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -136,7 +137,7 @@ class ThreeNodesTest extends NodesTest {
                     "X-Kvorum-Node",
                     "node9",
                     "X-Kvorum-Level",
-                    "build=3,speaks=3,requires=3,uses=3");
+                    "build=%1$d,speaks=%1$d,requires=%1$d,uses=%1$d".formatted(Build.running("test").highest().number()));
             assertThat(answer.header("X-Kvorum-Life")).as(node).startsWith("1-");
         }
     }

@@ -49,6 +49,20 @@ public final class TestNodes implements AutoCloseable {
         }
         starting.forEach(Futures::await);
         awaitContact();
+        if (count > 1 && !shared.contains("cluster.maxLevel=1")) {
+            Awaitility.await().atMost(PATIENCE).until(this::membersRest);
+        }
+    }
+
+    /** When a new cluster's level has risen, each member describes itself. That changes the member list at some moment. */
+    private boolean membersRest() {
+        JsonObject first = topology("node1");
+        return first.getJsonArray("members").stream().allMatch(member -> ((JsonObject) member).containsKey("describedAt"))
+                && nodes.keySet().stream().allMatch(id -> topology(id).equals(first));
+    }
+
+    private JsonObject topology(String id) {
+        return Http.get(url(id, "/internal/topology")).json();
     }
 
     /** Starts a node again that was stopped, or for the first time alone. */
