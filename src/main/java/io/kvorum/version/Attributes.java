@@ -139,6 +139,11 @@ public final class Attributes {
         return textOf(ROUND, fields, 0, fields.length) >= 0;
     }
 
+    /** Whether a key has a promise that has these beside it, which {@link #fields} gave and which lie among other bytes. */
+    public static boolean sayPromised(byte[] bytes, int from, int to) {
+        return textOf(PROMISED, bytes, from, to) >= 0;
+    }
+
     /** The promise of the key beside them; {@link HybridTimestamp#ZERO} without one, or when its text is no timestamp. */
     HybridTimestamp promised() {
         HybridTimestamp known = promised;

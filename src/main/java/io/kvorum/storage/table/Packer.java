@@ -235,9 +235,14 @@ public final class Packer {
             timestamps += in.number();
             in.skipValue();
         }
-        // Rounds write one dot with several timestamps. Their keys have an attribute, and all others keep the released
-        // hash.
-        return in.hasMore() ? XXH3.hashLongToLong((hash + timestamps) ^ in.hash(XXH3)) : hash;
+        if (!in.hasMore()) {
+            return hash;
+        }
+        int length = in.skipKeyAttributes();
+        int from = in.at() - length;
+        // Rounds write one dot with several timestamps. All other keys keep the hash that older builds make.
+        hash += Attributes.sayPromised(packed.bytes(), from, in.at()) ? timestamps : 0;
+        return XXH3.hashLongToLong(hash ^ XXH3.hashBytesToLong(packed.bytes(), from, length));
     }
 
     private long withDot(long hash, PackedReader in) {
