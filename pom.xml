@@ -23,7 +23,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
-    <test.jvm>-Xmx1g -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Tests with the tag `long` belong to the profile `proof`. -->
     <excludedGroups>long</excludedGroups>
 
@@ -589,6 +589,7 @@
               <quiet>true</quiet>
               <!-- By the class path, as the compiler does it. -->
               <legacyMode>true</legacyMode>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
           </execution>
         </executions>
@@ -624,7 +625,7 @@
       <id>proof</id>
       <properties>
         <excludedGroups/>
-        <it.test>MutantIT,NemesisIT,RollingRestartIT,NodeFailureIT,ConvergenceIT,MixedClusterIT,RollingUpgradeIT,ApplicationIT#*fresh_clone*</it.test>
+        <it.test>MutantIT,NemesisIT,RollingRestartIT,NodeFailureIT,ConvergenceIT,MixedClusterIT,RollingUpgradeIT,LinearizableIT,KillIT,LargeValuesIT,ApplicationIT#*fresh_clone*+*released_build*</it.test>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -642,6 +643,7 @@
                 <purge.minutes>1</purge.minutes>
                 <expiry.minutes>1</expiry.minutes>
                 <list.minutes>1</list.minutes>
+                <conditional.minutes>3</conditional.minutes>
                 <fuzz.executions>1000000</fuzz.executions>
                 <fuzz.seconds>10</fuzz.seconds>
                 <kvorum.matrix.depth>2</kvorum.matrix.depth>
@@ -655,6 +657,7 @@
               <systemPropertyVariables>
                 <mutant.control>true</mutant.control>
                 <nemesis.kills>50</nemesis.kills>
+                <kvorum.matrix.depth>2</kvorum.matrix.depth>
               </systemPropertyVariables>
             </configuration>
           </plugin>

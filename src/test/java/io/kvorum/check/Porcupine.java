@@ -34,14 +34,16 @@ public final class Porcupine {
 
     /** @throws Violation for the first history that is not linearizable, or stays undecided */
     static void judge(List<Register> registers) {
-        List<List<JsonObject>> histories = registers.stream().map(Register::toJson).toList();
+        List<List<JsonObject>> histories =
+                registers.stream().map(Register::toJson).toList();
         List<String> verdicts = verdicts(histories);
         assertThat(verdicts).as("one verdict for each history").hasSameSizeAs(histories);
         for (int i = 0; i < verdicts.size(); i++) {
             if (!verdicts.get(i).equals("Ok")) {
                 throw new Violation(
                         Promise.LINEARIZABLE,
-                        "Porcupine says of " + registers.get(i).key() + ": " + verdicts.get(i) + numbered(histories.get(i)));
+                        "Porcupine says of " + registers.get(i).key() + ": " + verdicts.get(i)
+                                + numbered(histories.get(i)));
             }
         }
     }
@@ -61,7 +63,11 @@ public final class Porcupine {
             build();
             Path input = Files.createTempFile(PROGRAM.getParent(), "histories", ".ndjson");
             try {
-                Files.write(input, histories.stream().map(calls -> new JsonArray(calls).encode()).toList());
+                Files.write(
+                        input,
+                        histories.stream()
+                                .map(calls -> new JsonArray(calls).encode())
+                                .toList());
                 return run(new ProcessBuilder(PROGRAM.toString()).redirectInput(input.toFile()));
             } finally {
                 Files.delete(input);
@@ -73,7 +79,8 @@ public final class Porcupine {
 
     private static synchronized void build() throws IOException {
         if (!built) {
-            run(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", PROGRAM.toString()).directory(SOURCE.toFile()));
+            run(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", PROGRAM.toString())
+                    .directory(SOURCE.toFile()));
             built = true;
         }
     }

@@ -50,7 +50,9 @@ public final class Registers {
         }
         int place = random.nextInt(HOT_KEYS);
         Register last = hot[place];
-        if (last == null || last.size() >= MOST_DRAWN || (isTelling(last) && random.nextInt(place == 0 ? LONG_STAY : STAY) == 0)) {
+        if (last == null
+                || last.size() >= MOST_DRAWN
+                || (isTelling(last) && random.nextInt(place == 0 ? LONG_STAY : STAY) == 0)) {
             hot[place] = new Register(PREFIX + all.size(), nanos, slackMillis);
             all.add(hot[place]);
         }

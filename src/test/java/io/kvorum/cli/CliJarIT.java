@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.client.FakeHttpNode;
+import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -60,7 +61,9 @@ class CliJarIT {
     private Ended shell(Map<String, String> environment, String lines) throws IOException, InterruptedException {
         Path command = directory.resolve("kvorum");
         Files.writeString(
-                command, "#!/bin/sh\nexec '" + Java.executable() + "' -jar '" + Java.kvorumJar() + "' \"$@\"\n");
+                command,
+                "#!/bin/sh\nexec '" + String.join("' '", Java.shortLived(ClassArchive.flag())) + "' -jar '"
+                        + Java.kvorumJar() + "' \"$@\"\n");
         assertThat(command.toFile().setExecutable(true)).isTrue();
         // Through a file in UTF-8: this process could not pass on an argument that its own locale does not know.
         Path script = directory.resolve("script");
@@ -150,8 +153,8 @@ class CliJarIT {
     @Test
     void an_import_that_is_interrupted_says_how_far_it_came() throws Exception {
         Path err = directory.resolve("err");
-        ProcessBuilder builder = new ProcessBuilder(
-                        Java.executable(), "-jar", Java.kvorumJar().toString(), "import", "-")
+        ProcessBuilder builder = new ProcessBuilder(Java.shortLived(
+                        ClassArchive.flag(), "-jar", Java.kvorumJar().toString(), "import", "-"))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(err.toFile());
         builder.environment().put("KVORUM_SERVER", node.endpoint());

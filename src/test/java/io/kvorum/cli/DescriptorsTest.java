@@ -22,6 +22,7 @@ class DescriptorsTest {
                         "ulimit -n 1000 && exec \"$@\"",
                         "node",
                         Java.executable(),
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),

@@ -6,11 +6,13 @@ import java.util.List;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All requests of a client, on whatever threads, share what it knows of the endpoints. */
 class EndpointsThreadsTest {
     @Test
+    @Tag("long")
     void the_order_is_that_of_one_moment_whatever_others_report_meanwhile() {
         Interleavings.check(Operations.class);
     }

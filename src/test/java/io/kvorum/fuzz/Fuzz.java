@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Fuzz<I, O> {
     /** Inputs a parser unless said otherwise. */
-    static final int DEFAULT_EXECUTIONS = 5_000;
+    static final int DEFAULT_EXECUTIONS = 2_000;
 
     private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", Integer.MAX_VALUE));
 

@@ -6,7 +6,12 @@ import java.util.stream.Stream;
 /** All bugs that are planted. */
 final class Mutants {
     static final List<Mutant> ALL = Stream.of(
-                    StorageMutants.ALL, VersionMutants.ALL, QuorumMutants.ALL, MemberMutants.ALL, RoundMutants.ALL, VoterMutants.ALL)
+                    StorageMutants.ALL,
+                    VersionMutants.ALL,
+                    QuorumMutants.ALL,
+                    MemberMutants.ALL,
+                    RoundMutants.ALL,
+                    VoterMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

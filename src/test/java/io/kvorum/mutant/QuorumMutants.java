@@ -170,10 +170,7 @@ final class QuorumMutants {
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a write in 2,500 seeds"),
             Mutant.of("moved-read-not-repeated", "A read is answered by replicas that are none any more.")
-                    .in(
-                            COORDINATOR,
-                            "replicasIfMoved(request.key(), asOf, ring.get()) == null",
-                            "true")
+                    .in(COORDINATOR, "replicasIfMoved(request.key(), asOf, ring.get()) == null", "true")
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a read in 2,500 seeds"));

@@ -16,7 +16,9 @@ final class RoundMutants {
             Mutant.of("copy-ignores-promise", "A replica takes a copy that is older than its promise.")
                     .in(ACCEPTOR, "keepsPromise(held, copy.last())", "true")
                     .caughtByTest(SCHEDULES, "the copy must arrive between the two steps of a round"),
-            Mutant.of("copy-ties-with-promise", "A replica takes a plain write that has exactly the timestamp of its promise.")
+            Mutant.of(
+                            "copy-ties-with-promise",
+                            "A replica takes a plain write that has exactly the timestamp of its promise.")
                     .in(ACCEPTOR, " && offered.isOfRound()", "")
                     .caughtByTest(SCHEDULES, "two nodes must mint the same timestamp"),
             Mutant.of("reserved-key-acks-plain-write", "A replica with a promise acknowledges a plain write.")
@@ -29,7 +31,9 @@ final class RoundMutants {
                             "{ Versioned next = proposal.next(votes.merged(), round, votes.nowMillis());"
                                     + " if (proposal.standsIn(next)) { write(next); } else { end(next, votes); } }")
                     .caughtByTest(SCHEDULES, "a write must stay on one replica"),
-            Mutant.of("same-etag-is-settled", "Replicas count as agreed when they hold one dot with different timestamps.")
+            Mutant.of(
+                            "same-etag-is-settled",
+                            "Replicas count as agreed when they hold one dot with different timestamps.")
                     .in(TALLY, "one.timestamp().equals(other.timestamp())", "true")
                     .caughtByTest(SCHEDULES, "three rounds in a row must each reach one replica"),
             Mutant.of("open-promise-is-settled", "Replicas count as agreed although one has promised a later round.")
@@ -42,7 +46,10 @@ final class RoundMutants {
                     .in(PROPOSAL, "state.last().dot().equals(dot)", "mayBeWritten() && state.context().covers(dot)")
                     .caughtByTest(SCHEDULES, "a write on one replica must be overwritten before its retry"),
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
-                    .in("storage/StorageEngine.java", "wallMillis), sequence)", "wallMillis), written == null ? 0 : sequence)")
+                    .in(
+                            "storage/StorageEngine.java",
+                            "wallMillis), sequence)",
+                            "wallMillis), written == null ? 0 : sequence)")
                     .caughtByTest(SCHEDULES, "a replica must lose power and be back while two rounds are open"),
             Mutant.of("purge-ignores-promise", "An old tombstone is removed with a young promise beside it.")
                     .in(RETENTION, ".latest().millis()", ageOf("record", "!="))
@@ -52,15 +59,21 @@ final class RoundMutants {
                     .in(RETENTION, ".latest().millis()", ageOf("record", "=="))
                     .in(PURGE, ".latest().millis()", ageOf("held.record()", "=="))
                     .caughtByTest(SCHEDULES, "a key's first round must stay open during a purge"),
-            Mutant.of("end-not-written-down", "A linearizable read tells that a value has ended, and does not write that down.")
+            Mutant.of(
+                            "end-not-written-down",
+                            "A linearizable read tells that a value has ended, and does not write that down.")
                     .in(TALLY, " && !ended", "")
                     .in(COORDINATION, "end(votes.merged(),", "end(votes.merged().shownAt(votes.nowMillis()),")
                     .caughtByTest(SCHEDULES, "the next read must ask only slower clocks"),
-            Mutant.of("promise-keeps-hand-over-out", "A replica that receives a key refuses a record that is older than its promise.")
+            Mutant.of(
+                            "promise-keeps-hand-over-out",
+                            "A replica that receives a key refuses a record that is older than its promise.")
                     .in("storage/StorageEngine.java", "received || !limits", "!limits")
                     .caughtByTest(SCHEDULES, "the promise must come before the record"),
-            Mutant.of("digest-ignores-timestamps", "Replicas that hold one dot with different timestamps have the same digests.")
-                    .in("storage/table/Packer.java", "(hash + timestamps)", "hash")
+            Mutant.of(
+                            "digest-ignores-timestamps",
+                            "Replicas that hold one dot with different timestamps have the same digests.")
+                    .in("storage/table/Packer.java", "? timestamps : 0", "? 0 : 0")
                     .caughtByTest(SCHEDULES, "nobody must read the key"));
 
     private RoundMutants() {}

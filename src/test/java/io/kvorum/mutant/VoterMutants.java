@@ -17,19 +17,33 @@ final class VoterMutants {
                     .caughtByTest(SCHEDULES, "the other sources must be late"),
             Mutant.of("source-still-votes", "A new replica counts a source that still goes by the former voter list.")
                     .in(CENSUS, "id.equals(theirs.id(number))", "true")
-                    .caughtByTest("replication.voters.CensusTest", "a source learns the list when it is asked, unless its disk is full"),
+                    .caughtByTest(
+                            "replication.voters.CensusTest",
+                            "a source learns the list when it is asked, unless its disk is full"),
             Mutant.of("key-received-without-promise", "A new replica receives a reserved key without its promise.")
-                    .in("node/ClusterVoters.java", "storage.receive(records)",
+                    .in(
+                            "node/ClusterVoters.java",
+                            "storage.receive(records)",
                             "storage.receive(records.stream().filter(one -> one.versioned().wasWritten())"
                                     + ".map(one -> Record.of(one.key(), io.kvorum.version.Versioned.of(one.versioned().context(),"
                                     + " one.versioned().siblings(), io.kvorum.version.Attributes.NONE))).toList())")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings the promise too"),
-            Mutant.of("vote-kept-that-never-was", "A replica that still receives a key has a vote on it by the next voter list.")
-                    .in("cluster/Franchise.java", "kept.votes(number, placement)", "lists.get(number).rangesOf(voter, placement)")
+            Mutant.of(
+                            "vote-kept-that-never-was",
+                            "A replica that still receives a key has a vote on it by the next voter list.")
+                    .in(
+                            "cluster/Franchise.java",
+                            "kept.votes(number, placement)",
+                            "lists.get(number).rangesOf(voter, placement)")
                     .caughtByTest(SCHEDULES, "a second change must come before the keys of the first"),
-            Mutant.of("voter-list-below-a-majority", "A voter list may have fewer voters than a majority, and they alone hand keys on.")
+            Mutant.of(
+                            "voter-list-below-a-majority",
+                            "A voter list may have fewer voters than a majority, and they alone hand keys on.")
                     .in(CENSUS, "!hasEnoughMembers(n)", "false")
-                    .in(CENSUS, ": VoterList.majorityOf(n)", ": Math.min(sources(number).size(), VoterList.majorityOf(n))")
+                    .in(
+                            CENSUS,
+                            ": VoterList.majorityOf(n)",
+                            ": Math.min(sources(number).size(), VoterList.majorityOf(n))")
                     .caughtByTest(SCHEDULES, "the cluster must shrink to one member"),
             Mutant.of("empty-disk-is-the-same-voter", "A node on an empty disk has the vote of the one before.")
                     .in("cluster/Franchise.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
@@ -37,13 +51,19 @@ final class VoterMutants {
             Mutant.of("old-disk-is-the-same-voter", "A node that learns that it lost data keeps its vote.")
                     .in("node/CoordinatorService.java", "voters().lost();", "")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
-            Mutant.of("confirmed-after-one-source", "Under a confirmed list a node votes once one other has given it the key.")
+            Mutant.of(
+                            "confirmed-after-one-source",
+                            "Under a confirmed list a node votes once one other has given it the key.")
                     .in(CENSUS, "? sources(number).size()", "? Math.min(1, sources(number).size())")
                     .caughtByTest(SCHEDULES, "the other sources must be late"),
-            Mutant.of("reserved-key-given-away", "A former replica removes a reserved key that a voter has yet to receive.")
+            Mutant.of(
+                            "reserved-key-given-away",
+                            "A former replica removes a reserved key that a voter has yet to receive.")
                     .in(GATE, "!now.state().lists().isSettled()", "false")
                     .caughtByTest(SCHEDULES, "the keys must be ten seconds late"),
-            Mutant.of("accepted-list-overlooked", "A proposer goes on with its own voter list although another was accepted.")
+            Mutant.of(
+                            "accepted-list-overlooked",
+                            "A proposer goes on with its own voter list although another was accepted.")
                     .in("replication/voters/Election.java", "pledge.accepted() != null", "false")
                     .caughtByTest("replication.voters.ElectionTest", "proposers seldom have different wishes"));
 

@@ -31,8 +31,8 @@ class LinearizableIT {
     private static final Duration OVERTIME = Duration.ofMinutes(10);
 
     private static final int FEWEST_HISTORIES = 500;
-    private static final Set<Strike.Kind> FAULTS =
-            EnumSet.of(Strike.Kind.KILL, Strike.Kind.PAUSE, Strike.Kind.CUT_OFF, Strike.Kind.CUT_ONE_WAY, Strike.Kind.CLOCK_SKEW);
+    private static final Set<Strike.Kind> FAULTS = EnumSet.of(
+            Strike.Kind.KILL, Strike.Kind.PAUSE, Strike.Kind.CUT_OFF, Strike.Kind.CUT_ONE_WAY, Strike.Kind.CLOCK_SKEW);
     private static final int KILLS_OF_A_SCHEDULE = 2;
     /** Their calls measure how long a fault lasts. */
     private static final int PLAIN_CLIENTS = 2;
@@ -46,7 +46,8 @@ class LinearizableIT {
     @Test
     void histories_of_every_key_are_linearizable() {
         Porcupine.require();
-        NemesisSettings settings = new NemesisSettings(3 + random.nextInt(2), ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 500);
+        NemesisSettings settings =
+                new NemesisSettings(3 + random.nextInt(2), ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 500);
         try (NemesisCluster cluster = NemesisCluster.start(settings, NemesisIT.directory("linearizable"), 1)) {
             RegisterClient client = new RegisterClient(cluster, registers);
             cluster.nodes().forEach(node -> requireCreates(node, "before"));
@@ -84,7 +85,10 @@ class LinearizableIT {
         JsonNode body = JsonNodeFactory.instance.objectNode().put("value", when);
         node.until("creating keys " + when + " the faults", () -> {
             String fresh = "/kv/" + when + System.nanoTime();
-            return node.api().call("PUT", fresh, Map.of("If-None-Match", "*"), body, NemesisClient.PATIENT).status() == 200;
+            return node.api()
+                            .call("PUT", fresh, Map.of("If-None-Match", "*"), body, NemesisClient.PATIENT)
+                            .status()
+                    == 200;
         });
     }
 

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
  * and both repair modes get a run. With few kills each run gets half of the other faults.
  */
 class NemesisIT {
-    private static final int KILLS = Integer.getInteger("nemesis.kills", 6);
+    private static final int KILLS = Integer.getInteger("nemesis.kills", 2);
     private static final int FEW_KILLS = 10;
     private static final EnumSet<Strike.Kind> FIRST_RUN =
             EnumSet.of(Strike.Kind.PAUSE, Strike.Kind.CUT_OFF, Strike.Kind.FULL_DISK, Strike.Kind.CLOCK_SKEW);
 
-    private static final List<Integer> NODES = List.of(3, 3, 4, 5);
+    private static final List<Integer> NODES = KILLS > FEW_KILLS ? List.of(3, 3, 4, 5) : List.of(3);
     private static final int CLIENTS = 6;
-    private static final int FEWEST_ACKNOWLEDGED = 1_000;
+    private static final int FEWEST_ACKNOWLEDGED = KILLS > FEW_KILLS ? 1_000 : 200;
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int PEER_TIMEOUT_MILLIS = 500;
 

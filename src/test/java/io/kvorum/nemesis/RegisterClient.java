@@ -39,12 +39,15 @@ final class RegisterClient {
         Asked asked = call.asked();
         // Once a majority has a promise, every plain request meets it.
         boolean reserved = call.register().isReserved();
-        Answer answer = node.api().call(
-                asked.isRead() ? "GET" : asked.verb().name(),
-                "/kv/" + call.register().key() + query(asked),
-                condition(asked),
-                asked.value() == null ? null : JsonNodeFactory.instance.objectNode().put("value", asked.value()),
-                Duration.ofMillis(cluster.settings().longestTimeoutMillis()));
+        Answer answer = node.api()
+                .call(
+                        asked.isRead() ? "GET" : asked.verb().name(),
+                        "/kv/" + call.register().key() + query(asked),
+                        condition(asked),
+                        asked.value() == null
+                                ? null
+                                : JsonNodeFactory.instance.objectNode().put("value", asked.value()),
+                        Duration.ofMillis(cluster.settings().longestTimeoutMillis()));
         Told told = told(asked, answer, reserved);
         cluster.coverage().count("register " + asked.verb() + " " + told.outcome());
         call.answered(told);
@@ -71,10 +74,13 @@ final class RegisterClient {
 
     private Told told(Asked asked, Answer answer, boolean reserved) {
         if (asked.isRead() && (answer.status() == 200 || answer.status() == 404)) {
-            return asked.verb() == Asked.Verb.READ || reserved ? Told.read(answer.value(), answer.etag()) : Told.NOTHING;
+            return asked.verb() == Asked.Verb.READ || reserved
+                    ? Told.read(answer.value(), answer.etag())
+                    : Told.NOTHING;
         }
         return switch (answer.status()) {
-            case 200 -> Told.written(answer.etag(), Answers.timestamp(answer.body()), asked.isPlainWrite() && !reserved);
+            case 200 ->
+                Told.written(answer.etag(), Answers.timestamp(answer.body()), asked.isPlainWrite() && !reserved);
             case 412 -> Told.conditionFailed(answer.etag());
             case Answer.NOT_SENT -> Told.NOTHING;
             case Answer.BROKEN, Answer.LATE, 504 -> Told.UNKNOWN;

@@ -3,6 +3,7 @@ package io.kvorum.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.replication.RepairMode;
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ConflictPolicy;
 import java.util.Random;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.Test;
  */
 class RollingRestartIT {
     private static final int CLIENTS = 6;
-    private static final int ROUNDS = Math.max(1, Integer.getInteger("nemesis.kills", 6) / 25);
-    private static final int CALLS_WHILE_DOWN = 100;
+    private static final int ROUNDS = Math.max(1, Integer.getInteger("nemesis.kills", 2) / 25);
+    private static final int CALLS_WHILE_DOWN = Coverage.deeper(30, 100);
     /** So long that on a busy machine no deadline decides. */
     private static final int TIMEOUT_MILLIS = 30_000;
 

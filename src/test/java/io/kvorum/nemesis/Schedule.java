@@ -70,7 +70,10 @@ record Schedule(int smallDiskNode, List<Round> rounds) {
     Schedule oneByOne() {
         return new Schedule(
                 smallDiskNode,
-                rounds.stream().flatMap(round -> round.strikes().stream()).map(strike -> new Round(true, List.of(strike))).toList());
+                rounds.stream()
+                        .flatMap(round -> round.strikes().stream())
+                        .map(strike -> new Round(true, List.of(strike)))
+                        .toList());
     }
 
     private static List<Strike.Kind> others(Random random, Set<Strike.Kind> kinds, int wanted) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
 import io.vertx.core.Future;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Nodes that come to a cluster, or to what they take for one. */
 class ArrivalNodesTest extends NodesTest {
-    private static final int KEYS = 150;
+    private static final int KEYS = Coverage.deeper(40, 150);
 
     private void put(String node) {
         for (int i = 0; i < KEYS; i++) {

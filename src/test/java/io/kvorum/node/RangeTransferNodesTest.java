@@ -3,6 +3,7 @@ package io.kvorum.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RangeTransferNodesTest extends NodesTest {
-    private static final int KEYS = 150;
+    private static final int KEYS = Coverage.deeper(40, 150);
 
     private final AtomicBoolean reading = new AtomicBoolean(true);
 

@@ -1,12 +1,12 @@
 package io.kvorum.node;
 
-import io.kvorum.version.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
+import io.kvorum.version.Build;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -137,7 +137,8 @@ class ThreeNodesTest extends NodesTest {
                     "X-Kvorum-Node",
                     "node9",
                     "X-Kvorum-Level",
-                    "build=%1$d,speaks=%1$d,requires=%1$d,uses=%1$d".formatted(Build.running("test").highest().number()));
+                    "build=%1$d,speaks=%1$d,requires=%1$d,uses=%1$d"
+                            .formatted(Build.running("test").highest().number()));
             assertThat(answer.header("X-Kvorum-Life")).as(node).startsWith("1-");
         }
     }

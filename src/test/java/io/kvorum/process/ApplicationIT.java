@@ -38,6 +38,7 @@ class ApplicationIT {
     }
 
     @Test
+    @Tag("long")
     void an_application_keeps_the_vertx_of_the_released_build() throws IOException, InterruptedException {
         installThisBuild();
 
@@ -77,8 +78,7 @@ class ApplicationIT {
         String[] arguments =
                 Stream.concat(Stream.of(flags), Stream.of("package")).toArray(String[]::new);
         maven.maven(application, arguments);
-        String said = MavenRun.run(
-                directory, List.of(Java.executable(), "-jar", "shop/target/shop.jar", directory + "/data"));
+        String said = MavenRun.run(directory, Java.shortLived("-jar", "shop/target/shop.jar", directory + "/data"));
         assertThat(said.lines()).allMatch(line -> line.startsWith("shop "));
         return said;
     }

@@ -81,7 +81,14 @@ class JarsIT {
             if (version(home) >= UNSAFE_MAY_BE_DENIED) {
                 command.add("--sun-misc-unsafe-memory-access=deny");
             }
-            command.addAll(List.of("-jar", Java.kvorumJar().toString(), "server", "--stop-when-ready", "--addr", ":0"));
+            command.addAll(List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-jar",
+                    Java.kvorumJar().toString(),
+                    "server",
+                    "--stop-when-ready",
+                    "--addr",
+                    ":0"));
             Path errors = directory.resolve("errors.log");
             Process process = new ProcessBuilder(command)
                     .directory(directory.toFile())

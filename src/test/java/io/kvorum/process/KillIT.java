@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.LastWrites;
 import io.kvorum.testing.Writers;
 import java.nio.file.Path;
@@ -12,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} under load: whatever was acknowledged is there after the restart. */
 class KillIT {
-    private static final int ROUNDS = 2;
+    private static final int ROUNDS = Coverage.deeper(1, 2);
     private static final int CLIENTS = 8;
-    private static final int WRITES_BEFORE_KILL = 300;
+    private static final int WRITES_BEFORE_KILL = Coverage.deeper(60, 300);
 
     @TempDir
     private Path directory;

@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.NodeApi;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeValuesIT {
     private static final int VALUES = 20;
     private static final int CLIENTS = 300;
-    private static final int ROUNDS = 2;
+    private static final int ROUNDS = Coverage.deeper(1, 2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String VALUE = "x".repeat(1_000_000);
 

@@ -5,11 +5,13 @@ import java.util.List;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator and the gate of the HTTP server ask one ring, and its tables are made when first asked for. */
 class RingThreadsTest {
     @Test
+    @Tag("long")
     void a_table_is_whole_for_everybody_who_finds_it() {
         Interleavings.check(Operations.class);
     }

@@ -76,8 +76,18 @@ record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int 
      */
     static List<Fault> drawForRounds(Random random, SimSettings settings, long lengthMillis) {
         List<Fault> faults = draw(random, settings, lengthMillis);
-        faults.addAll(draw(random, settings, lengthMillis, 4, Kind.LOSS, Kind.REORDERING, Kind.CUT_ONE_WAY, Kind.CRASH_LOOP, Kind.CLOCK_SKEW));
-        faults.addAll(draw(random, settings, lengthMillis, random.nextInt(5), Kind.JOIN, Kind.LEAVE, Kind.EMPTY_DISK, Kind.SPLIT));
+        faults.addAll(draw(
+                random,
+                settings,
+                lengthMillis,
+                4,
+                Kind.LOSS,
+                Kind.REORDERING,
+                Kind.CUT_ONE_WAY,
+                Kind.CRASH_LOOP,
+                Kind.CLOCK_SKEW));
+        faults.addAll(draw(
+                random, settings, lengthMillis, random.nextInt(5), Kind.JOIN, Kind.LEAVE, Kind.EMPTY_DISK, Kind.SPLIT));
         faults.removeIf(fault -> fault.kind == Kind.OLD_DISK);
         faults.removeAll(faults.stream()
                 .filter(fault -> fault.kind == Kind.EMPTY_DISK || fault.kind == Kind.BIT_FLIP)

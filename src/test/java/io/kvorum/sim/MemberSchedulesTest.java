@@ -54,9 +54,13 @@ class MemberSchedulesTest {
 
     private static Record written(String key, String value, HybridTimestamp round) {
         Dot dot = new Dot(key + "@" + value, 1);
-        Versioned plain = Versioned.empty().write(dot, round, Versioned.empty().context(), Value.text(value), ConflictPolicy.LWW);
+        Versioned plain =
+                Versioned.empty().write(dot, round, Versioned.empty().context(), Value.text(value), ConflictPolicy.LWW);
         Sibling sibling = new Sibling(dot, round, Value.text(value), Attributes.NONE.with(Attribute.ROUND, "true"));
-        return Record.of(key, Versioned.of(plain.context(), List.of(sibling), Attributes.NONE.with(Attribute.PROMISED, round.toString())));
+        return Record.of(
+                key,
+                Versioned.of(
+                        plain.context(), List.of(sibling), Attributes.NONE.with(Attribute.PROMISED, round.toString())));
     }
 
     @Test
@@ -311,7 +315,8 @@ class MemberSchedulesTest {
         script = MemberScript.of(3);
         script.drop(".>2 (replicate|fetch)");
         assertThat(script.put(1, KEY, "first")).isEqualTo("written");
-        assertThat(script.takes(2, Step.reserve(script.list(2), KEY, script.now()))).isTrue();
+        assertThat(script.takes(2, Step.reserve(script.list(2), KEY, script.now())))
+                .isTrue();
         exchange(3, 4, ".* (replicate|fetch)");
         script.awaitVoters(1, 2, 4);
         script.kill(1, 3);
@@ -371,7 +376,8 @@ class MemberSchedulesTest {
         script.drop(".* reserved");
         script.start(4);
         script.pass(13_000);
-        BooleanSupplier allHold = () -> IntStream.of(1, 2, 3, 4).allMatch(at -> script.node(at).held(key) != null);
+        BooleanSupplier allHold =
+                () -> IntStream.of(1, 2, 3, 4).allMatch(at -> script.node(at).held(key) != null);
         assertThat(allHold.getAsBoolean()).isTrue();
         script.drop("");
         script.until("the key is given away", () -> !allHold.getAsBoolean());
@@ -381,7 +387,9 @@ class MemberSchedulesTest {
     @Test
     void reserved_keys_and_no_others_come_page_after_page() {
         script = MemberScript.of(2);
-        List<Record> records = IntStream.range(0, 1_100).mapToObj(i -> written("k" + i, "v", script.now())).toList();
+        List<Record> records = IntStream.range(0, 1_100)
+                .mapToObj(i -> written("k" + i, "v", script.now()))
+                .toList();
         script.must(1, new StorageMessages.Receive(records));
         assertThat(script.put(1, "plain", "v")).isEqualTo("written");
         script.drop(".* (transfer|replicate|fetch)");

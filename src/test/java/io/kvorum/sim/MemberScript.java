@@ -51,13 +51,31 @@ final class MemberScript {
     MemberScript(int founders, int n, SimBuild build) {
         int majority = VoterList.majorityOf(n);
         SimSettings settings = new SimSettings(
-                founders, NODES - founders, new QuorumSpec(n, majority, majority), ConflictPolicy.LWW, RepairMode.ASYNC,
-                VNODES, 100_000, 64, 0, 3, 60_000, 200, 1, 0, 0, 0, 0, 0);
+                founders,
+                NODES - founders,
+                new QuorumSpec(n, majority, majority),
+                ConflictPolicy.LWW,
+                RepairMode.ASYNC,
+                VNODES,
+                100_000,
+                64,
+                0,
+                3,
+                60_000,
+                200,
+                1,
+                0,
+                0,
+                0,
+                0,
+                0);
         cluster = new SimCluster(settings, Collections.nCopies(NODES, build), 1, null);
         cluster.network().holdBy((from, call, send) -> {
             calls.add(call.path());
             String to = cluster.nodeAt(call.address()).id();
-            return dropped.matcher((from + ">" + to).replace("node", "") + call.path().replace("/internal/", " ")).matches();
+            return dropped.matcher(
+                            (from + ">" + to).replace("node", "") + call.path().replace("/internal/", " "))
+                    .matches();
         });
         start(IntStream.rangeClosed(1, founders).toArray());
     }
@@ -79,7 +97,9 @@ final class MemberScript {
 
     void start(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).start());
-        until("the start", () -> Arrays.stream(numbers).allMatch(number -> node(number).isUp() && node(number).process().coordinator() != null));
+        until("the start", () -> Arrays.stream(numbers)
+                .allMatch(
+                        number -> node(number).isUp() && node(number).process().coordinator() != null));
     }
 
     void kill(int... numbers) {
@@ -120,18 +140,25 @@ final class MemberScript {
     }
 
     private Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
-        return ask(at, new CoordinatorMessages.Write(new WriteRequest(key, Value.text(value), options, deadline(), false)));
+        return ask(
+                at,
+                new CoordinatorMessages.Write(new WriteRequest(key, Value.text(value), options, deadline(), false)));
     }
 
     /** A linearizable read: yields the value, "absent", or the failure's code and detail. */
     String read(int at, String key) {
         RequestOptions options = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.LINEARIZABLE);
         return text(ask(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
-                .map(answer -> answer.versioned().values().stream().map(one -> one.value().asText()).findFirst().orElse("absent")));
+                .map(answer -> answer.versioned().values().stream()
+                        .map(one -> one.value().asText())
+                        .findFirst()
+                        .orElse("absent")));
     }
 
     private static String text(Future<String> answer) {
-        return answer.cause() instanceof KvorumException failure ? failure.code().code() + ": " + failure.getMessage() : answer.result();
+        return answer.cause() instanceof KvorumException failure
+                ? failure.code().code() + ": " + failure.getMessage()
+                : answer.result();
     }
 
     /** Brings one step of a round to one replica; yields whether it says yes. */
@@ -173,12 +200,14 @@ final class MemberScript {
     /** Until these nodes are the voters, and hold all their keys. */
     void awaitVoters(int... numbers) {
         awaitList(numbers);
-        until("the votes of " + ids(numbers), () -> Arrays.stream(numbers).allMatch(at -> lists(at).isSettled()
-                && lists(at).equals(lists(numbers[0]))
-                && !node(at).process().isReceiving()
-                && status(at).state().equals(VotingStatus.READY)));
+        until("the votes of " + ids(numbers), () -> Arrays.stream(numbers)
+                .allMatch(at -> lists(at).isSettled()
+                        && lists(at).equals(lists(numbers[0]))
+                        && !node(at).process().isReceiving()
+                        && status(at).state().equals(VotingStatus.READY)));
         for (int at : numbers) {
-            until("all are reached", () -> must(at, new CoordinatorMessages.GetCluster()).members().stream().allMatch(CoordinatorMessages.MemberView::reachable));
+            until("all are reached", () -> must(at, new CoordinatorMessages.GetCluster()).members().stream()
+                    .allMatch(CoordinatorMessages.MemberView::reachable));
         }
     }
 
@@ -187,7 +216,10 @@ final class MemberScript {
         Ring ring = Ring.of(1, ids(IntStream.rangeClosed(1, members).toArray()), VNODES);
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> "key" + i)
-                .filter(key -> ring.preferenceList(key, cluster.settings().spec().n()).nodes().containsAll(ids(replicas)))
+                .filter(key -> ring.preferenceList(
+                                key, cluster.settings().spec().n())
+                        .nodes()
+                        .containsAll(ids(replicas)))
                 .findFirst()
                 .orElseThrow();
     }

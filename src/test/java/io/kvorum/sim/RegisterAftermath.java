@@ -50,7 +50,8 @@ final class RegisterAftermath {
             registers.judge(cluster.coverage());
         }
         if (silent != null) {
-            throw new Violation(Promise.SERVES_AGAIN, "No linearizable read of " + silent.key() + " is answered: " + voting());
+            throw new Violation(
+                    Promise.SERVES_AGAIN, "No linearizable read of " + silent.key() + " is answered: " + voting());
         }
         if (firstThatStays(any -> !members.stream().allMatch(SimNode::votes)) != null) {
             throw new Violation(Promise.SERVES_AGAIN, "Not all members vote: " + voting());
@@ -63,7 +64,8 @@ final class RegisterAftermath {
     private void confirm() {
         cluster.coverage().count("confirmed");
         cluster.nodes().stream().filter(node -> !members.contains(node)).forEach(SimNode::kill);
-        Future<?> confirmed = anyMember().process().request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
+        Future<?> confirmed =
+                anyMember().process().request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
         cluster.time().runUntil(confirmed::isComplete, FaultPlayer.RECOVERS_WITHIN);
         if (!confirmed.succeeded()) {
             throw new Violation(Promise.SERVES_AGAIN, "The members cannot be confirmed: " + confirmed.cause());
@@ -122,7 +124,8 @@ final class RegisterAftermath {
                 .anyMatch(state -> !state.isEmpty()
                         && state.values().stream().allMatch(value -> value.expiresMillis() != Expiry.NEVER_MILLIS)));
         if (left != null) {
-            throw new Violation(Promise.SERVES_AGAIN, "Nothing of " + left.key() + " lasts, and this stays: " + held(left));
+            throw new Violation(
+                    Promise.SERVES_AGAIN, "Nothing of " + left.key() + " lasts, and this stays: " + held(left));
         }
     }
 

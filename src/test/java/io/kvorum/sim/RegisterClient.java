@@ -95,7 +95,10 @@ final class RegisterClient {
 
     private static Told written(WriteAnswer answer) {
         Sibling value = AnswerJson.onlyValue(answer.versioned());
-        return Told.written(value == null ? null : ETags.of(value), answer.timestamp(), !answer.versioned().isReserved());
+        return Told.written(
+                value == null ? null : ETags.of(value),
+                answer.timestamp(),
+                !answer.versioned().isReserved());
     }
 
     private Told failed(Throwable failure) {
@@ -104,7 +107,8 @@ final class RegisterClient {
             return Told.conditionFailed((String) known.facts().get("etag"));
         }
         if (ReplicaFailures.isReserved(failure)) {
-            cluster.broken(new Violation(Promise.NO_SURPRISE, "A client heard what only nodes tell each other: " + failure));
+            cluster.broken(
+                    new Violation(Promise.NO_SURPRISE, "A client heard what only nodes tell each other: " + failure));
         }
         return outcome == Outcome.NOT_APPLIED ? Told.NOTHING : Told.UNKNOWN;
     }

@@ -35,7 +35,8 @@ final class RegisterLoad {
         this.client = new RegisterClient(cluster, random);
         boolean wrongClocks = faults.stream()
                 .anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_SKEW || fault.kind() == Fault.Kind.CLOCK_JUMPS);
-        this.registers = new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : LEAST_SLACK_MILLIS);
+        this.registers = new Registers(
+                cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : LEAST_SLACK_MILLIS);
     }
 
     Registers registers() {
@@ -75,7 +76,8 @@ final class RegisterLoad {
     }
 
     private void call(Register register) {
-        List<SimNode> running = cluster.nodes().stream().filter(SimNode::isRunning).toList();
+        List<SimNode> running =
+                cluster.nodes().stream().filter(SimNode::isRunning).toList();
         Register.Call call = running.isEmpty() ? null : registers.begin(register, random);
         if (call == null) {
             return;
@@ -88,7 +90,8 @@ final class RegisterLoad {
             unfinished--;
             boolean excused = told.byClock() && (missable || mayMissPlainWrites());
             if (told.byClock()) {
-                cluster.coverage().count(excused ? "plain write that rounds may miss" : "plain write that rounds must see");
+                cluster.coverage()
+                        .count(excused ? "plain write that rounds may miss" : "plain write that rounds must see");
             }
             call.answered(excused ? Told.UNKNOWN : told);
         });

@@ -109,7 +109,8 @@ class RoundSchedulesTest {
         Creator second = createHeldAt(y, "y", a, b, c);
         for (Creator refused : List.of(first, second, first, second)) {
             refused.writes().deliver();
-            script.until("the next round has its promises", () -> !refused.writes().isEmpty());
+            script.until(
+                    "the next round has its promises", () -> !refused.writes().isEmpty());
             assertThat(script.states()).allMatch(state -> state.siblings().isEmpty());
         }
 
@@ -158,7 +159,8 @@ class RoundSchedulesTest {
         script.hold(Calls.ALL, b, c);
         createHeldAt(b, "b", a);
         assertThat(script.held(b).last().dot()).isEqualTo(script.held(a).last().dot());
-        assertThat(script.held(c).maxTimestamp()).isStrictlyBetween(script.held(a).maxTimestamp(), script.held(b).maxTimestamp());
+        assertThat(script.held(c).maxTimestamp())
+                .isStrictlyBetween(script.held(a).maxTimestamp(), script.held(b).maxTimestamp());
 
         assertThat(script.readWithout(c).value()).isEqualTo("x");
         assertThat(script.readWithout(b).value()).isEqualTo("x");
@@ -185,7 +187,8 @@ class RoundSchedulesTest {
         Creator creator = createHeldAt(x, "x", b, c);
         Sibling plain = script.held(a).last();
         assertThat(plain.attributes()).isEqualTo(Attributes.NONE);
-        assertThat(Integer.signum(script.held(b).promised().compareTo(plain.timestamp()))).isEqualTo(millisLater);
+        assertThat(Integer.signum(script.held(b).promised().compareTo(plain.timestamp())))
+                .isEqualTo(millisLater);
         return creator;
     }
 
@@ -199,7 +202,8 @@ class RoundSchedulesTest {
         copies.release();
 
         assertThat(plain.answer().isWritten()).isTrue();
-        assertThat(creator.finish()).isEqualTo(Told.conditionFailed(plain.answer().etag()));
+        assertThat(creator.finish())
+                .isEqualTo(Told.conditionFailed(plain.answer().etag()));
         assertStands("plain");
     }
 

@@ -98,18 +98,25 @@ final class Script {
     }
 
     Script() {
-        cluster = new SimCluster(SimSettings.of(NODES).purging(), Collections.nCopies(NODES, SimBuild.TODAY), 1, Boolean.getBoolean("script.log") ? System.out::println : null);
+        cluster = new SimCluster(
+                SimSettings.of(NODES).purging(),
+                Collections.nCopies(NODES, SimBuild.TODAY),
+                1,
+                Boolean.getBoolean("script.log") ? System.out::println : null);
         client = new RegisterClient(cluster, new Random(1));
         cluster.network().holdBy(this::holds);
         cluster.nodes().forEach(SimNode::start);
         until("all nodes vote", () -> cluster.nodes().stream().allMatch(SimNode::votes));
         replicas = cluster.replicas(cluster.nodes().get(0).process().topology(), KEY);
-        others = cluster.nodes().stream().filter(node -> !replicas.contains(node)).toList();
+        others = cluster.nodes().stream()
+                .filter(node -> !replicas.contains(node))
+                .toList();
         pass(INTRODUCED_MILLIS);
     }
 
     private boolean holds(String from, Wire.Call call, Runnable send) {
-        Optional<Hold> first = holds.stream().filter(hold -> hold.applies.test(from, call)).findFirst();
+        Optional<Hold> first =
+                holds.stream().filter(hold -> hold.applies.test(from, call)).findFirst();
         first.ifPresent(hold -> hold.waiting.add(send));
         return first.isPresent();
     }
@@ -125,8 +132,9 @@ final class Script {
 
     /** Of several holds that apply to a call, the oldest gets it. */
     Hold hold(Calls calls, SimNode from, SimNode... to) {
-        return hold((sender, call) ->
-                sender.equals(from.id()) && List.of(to).contains(cluster.nodeAt(call.address())) && calls.include(call));
+        return hold((sender, call) -> sender.equals(from.id())
+                && List.of(to).contains(cluster.nodeAt(call.address()))
+                && calls.include(call));
     }
 
     Hold holdEverywhere(Calls calls) {

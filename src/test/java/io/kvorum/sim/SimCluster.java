@@ -139,7 +139,9 @@ final class SimCluster implements SimWire.WireSpy {
     /** The nodes that hold the key by this member list, in preference order. */
     List<SimNode> replicas(Topology topology, String key) {
         Ring ring = Ring.of(topology.epoch(), topology.memberIds(), settings.vnodes());
-        return ring.preferenceList(key, settings.spec().n()).nodes().stream().map(this::node).toList();
+        return ring.preferenceList(key, settings.spec().n()).nodes().stream()
+                .map(this::node)
+                .toList();
     }
 
     /** Whether no node knows of a change of the member list of which this one does not: two halves may each have made one. */
@@ -366,7 +368,8 @@ final class SimCluster implements SimWire.WireSpy {
                     // A round writes down under its dot that a value has ended.
                     continue;
                 }
-                Written written = new Written(record.key(), sibling.value(), sibling.attributes().without(Attribute.ROUND));
+                Written written = new Written(
+                        record.key(), sibling.value(), sibling.attributes().without(Attribute.ROUND));
                 Written known = writtenUnder.putIfAbsent(sibling.dot(), written);
                 if (known != null && !known.equals(written)) {
                     broken(new Violation(

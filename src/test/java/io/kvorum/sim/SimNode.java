@@ -272,7 +272,10 @@ final class SimNode {
 
     /** Whether the node takes part in the rounds of all its keys. */
     boolean votes() {
-        return isUp() && !process.isReceiving() && process.voting() != null && process.voting().state().equals(VotingStatus.READY);
+        return isUp()
+                && !process.isReceiving()
+                && process.voting() != null
+                && process.voting().state().equals(VotingStatus.READY);
     }
 
     boolean wasStarted() {

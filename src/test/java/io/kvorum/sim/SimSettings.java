@@ -132,8 +132,24 @@ record SimSettings(
     /** The same where conditional writes are possible. One client of plain keys is left, whose pace sets the length of the run. */
     SimSettings conditional() {
         return new SimSettings(
-                nodes, spare, spec, ConflictPolicy.LWW, repair, vnodes, 4 * segmentBytes, batchRecords, hintRecords, siblings,
-                snapshotMillis, peerTimeoutMillis, 1, PLAIN_CALLS_BESIDE_ROUNDS, coldKeys, 300 + thinkMillis / 2, keepSeconds, endingPercent);
+                nodes,
+                spare,
+                spec,
+                ConflictPolicy.LWW,
+                repair,
+                vnodes,
+                4 * segmentBytes,
+                batchRecords,
+                hintRecords,
+                siblings,
+                snapshotMillis,
+                peerTimeoutMillis,
+                1,
+                PLAIN_CALLS_BESIDE_ROUNDS,
+                coldKeys,
+                300 + thinkMillis / 2,
+                keepSeconds,
+                endingPercent);
     }
 
     private SimSettings with(int otherThinkMillis, int otherKeepSeconds, int otherEndingPercent) {

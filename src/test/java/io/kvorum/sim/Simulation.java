@@ -129,7 +129,8 @@ final class Simulation {
     /** Runs a seed with clients that write conditionally. One cluster of four removes tombstones, one of ten is upgraded meanwhile. */
     static Report runConditional(long seed, Consumer<String> log) {
         boolean purges = seed % 4 == 0;
-        SimSettings settings = purges ? settings(seed).conditional().purging() : settings(seed).conditional();
+        SimSettings settings =
+                purges ? settings(seed).conditional().purging() : settings(seed).conditional();
         List<Fault> faults = Fault.drawForRounds(new Random(seed + 2), settings, lengthMillis(settings));
         faults.removeIf(fault -> purges && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
         Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.done(settings);
@@ -199,7 +200,8 @@ final class Simulation {
             SimClient client = new SimClient(cluster, "client" + i, new Random(seed + 50 + i));
             client.work(settings.operations() / settings.clients(), () -> working[0]--);
         }
-        if (!cluster.time().runUntil(() -> working[0] == 0 && (conditional == null || conditional.isOver()), LONGEST_WORK)) {
+        if (!cluster.time()
+                .runUntil(() -> working[0] == 0 && (conditional == null || conditional.isOver()), LONGEST_WORK)) {
             throw unless(new Violation(Promise.REQUESTS_END, "Clients wait for ever"));
         }
         cluster.later().end();

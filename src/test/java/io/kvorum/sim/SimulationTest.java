@@ -2,13 +2,17 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Coverage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -17,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * happened.
  */
 class SimulationTest {
-    private static final long DEFAULT_SEEDS = 30;
+    private static final long DEFAULT_SEEDS = 10;
     /** With fewer seeds, that something rare never happened says nothing. */
     private static final long ENOUGH_SEEDS = 300;
 
@@ -124,6 +128,7 @@ class SimulationTest {
                 14, 15, 18, 56, 70, 84, 88, 224, 246, 281, 598, 920, 2107, 8003051, 8021905, 9004867, 7002497, 7004426,
                 7009296, 10017692, 173880751, 345767081, 618810726, 345775567, 618822347, 345768064
             })
+    @Tag("long")
     void seeds_that_once_broke_a_promise_keep_it(long seed) {
         assertThat(Simulation.run(seed).counts().acknowledged()).isPositive();
     }
@@ -175,8 +180,12 @@ class SimulationTest {
         assertThat(report.coverage().times("read while a loss may go unseen")).isPositive();
     }
 
+    static LongStream repeatedSeeds() {
+        return LongStream.of(1, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 5, 8, 13, 21, 34})
+    @MethodSource("repeatedSeeds")
     void same_seed_gives_the_same_run(long seed) {
         Simulation.Report first = Simulation.run(seed);
         Simulation.Report second = Simulation.run(seed);

@@ -37,7 +37,9 @@ record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
                 .toList();
         return new Upgrade(
                 atFirst,
-                IntStream.range(0, settings.nodes()).mapToObj(node -> new Exchange(500L * (node + 1), node, SimBuild.TODAY)).toList());
+                IntStream.range(0, settings.nodes())
+                        .mapToObj(node -> new Exchange(500L * (node + 1), node, SimBuild.TODAY))
+                        .toList());
     }
 
     /** Half of all clusters stay at the first level. */

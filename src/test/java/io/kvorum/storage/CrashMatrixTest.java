@@ -105,7 +105,8 @@ class CrashMatrixTest {
     @Test
     void a_power_loss_leaves_a_loosely_synced_log_readable_with_all_that_was_synced() {
         for (FsyncPolicy policy : List.of(FsyncPolicy.INTERVAL, FsyncPolicy.NEVER)) {
-            new Sequences(LOOSE_STEPS, 1, 15, random).each(matrix(settings(policy))::losePower);
+            new Sequences(Sequences.dear(LOOSE_STEPS, Step.GROUP, Step.LATE_SNAPSHOT), 1, 15, random)
+                    .each(matrix(settings(policy))::losePower);
             // So much unsynced at once that not every subset can be tried.
             matrix(settings(ConflictPolicy.LWW, policy, 1 << 20))
                     .losePower(List.of(Step.GROUP, Step.BIG, Step.DELETE, Step.GROUP));
@@ -129,7 +130,8 @@ class CrashMatrixTest {
     @Test
     void a_power_loss_in_the_middle_of_a_recovery_loses_nothing_more() {
         CrashMatrix matrix = matrix(settings(FsyncPolicy.ALWAYS));
-        new Sequences(STEPS, 1, 6, random).each(matrix::losePowerInRecovery);
+        new Sequences(Sequences.dear(STEPS, Step.GROUP, Step.MEMBERS, Step.RESTART), 1, 6, random)
+                .each(matrix::losePowerInRecovery);
         matrix.losePowerInRecovery(BEHIND_A_SEGMENT);
         coverage.requireAll("crash points in a recovery after a crash in a recovery");
         coverage.requireAll(TEARS);

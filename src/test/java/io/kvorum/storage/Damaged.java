@@ -1,6 +1,7 @@
 package io.kvorum.storage;
 
 import io.kvorum.storage.Directory.Line;
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.FaultyDisk;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,15 +14,18 @@ import java.util.List;
  * @param mask the bits of that byte that are flipped; 0 when the file is cut off there
  */
 record Damaged(Directory directory, String file, int at, int mask) {
+    /** Each bit of a byte, and all of them. At depth 1 each byte gets one of these. */
+    private static final int FLIPS = Byte.SIZE + 1;
+
     /** The file cut to every length, and every byte of it with each single bit flipped, and with all of them. */
     static List<Damaged> all(Directory directory, String file) {
         List<Damaged> all = new ArrayList<>();
         for (int at = 0; at < directory.files().get(file).length; at++) {
             all.add(new Damaged(directory, file, at, 0));
-            for (int bit = 0; bit < 8; bit++) {
-                all.add(new Damaged(directory, file, at, 1 << bit));
+            for (int flip = 0; flip < Coverage.deeper(1, FLIPS); flip++) {
+                int bit = (at + flip) % FLIPS;
+                all.add(new Damaged(directory, file, at, bit < Byte.SIZE ? 1 << bit : 0xff));
             }
-            all.add(new Damaged(directory, file, at, 0xff));
         }
         return all;
     }

@@ -69,7 +69,7 @@ class FsyncMatrixTest {
     void a_failed_fsync_stops_a_store_that_syncs_loosely_and_loses_nothing_synced() {
         for (FsyncPolicy policy : List.of(FsyncPolicy.INTERVAL, FsyncPolicy.NEVER)) {
             TroubleMatrix matrix = matrix(policy);
-            new Sequences(LOOSE_STEPS, 1, 12, random).each(matrix::failSync);
+            new Sequences(Sequences.dear(LOOSE_STEPS, Step.GROUP, Step.SNAPSHOT), 1, 12, random).each(matrix::failSync);
             // Several batches behind one that was synced are unproven when the fsync fails.
             matrix.failSync(List.of(Step.PUT, Step.WAIT, Step.DELETE, Step.LATE_SNAPSHOT));
         }

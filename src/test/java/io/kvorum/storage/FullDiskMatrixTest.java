@@ -52,7 +52,8 @@ class FullDiskMatrixTest {
 
     @Test
     void a_full_disk_is_no_different_when_the_loop_writes_the_log() {
-        new Sequences(STEPS, 1, 30, random).each(matrixOnLoop()::fillUp);
+        new Sequences(Sequences.dear(STEPS, Step.GROUP, Step.BIG, Step.SNAPSHOT), 1, 30, random)
+                .each(matrixOnLoop()::fillUp);
         coverage.requireAll("came to: the store goes on", "came to: writes were taken back");
     }
 
@@ -60,7 +61,7 @@ class FullDiskMatrixTest {
     void a_full_disk_is_no_different_when_the_log_is_synced_loosely() {
         for (FsyncPolicy policy : List.of(FsyncPolicy.INTERVAL, FsyncPolicy.NEVER)) {
             TroubleMatrix matrix = matrix(policy);
-            new Sequences(LOOSE_STEPS, 1, 15, random).each(matrix::fillUp);
+            new Sequences(Sequences.dear(LOOSE_STEPS, Step.GROUP, Step.SNAPSHOT), 1, 15, random).each(matrix::fillUp);
             // No room for the next segment at the shutdown, and so no snapshot.
             matrix.fillUp(List.of(Step.PUT, Step.SHUTDOWN));
         }

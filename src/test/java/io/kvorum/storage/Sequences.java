@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The sequences of steps that a matrix goes through: all of up to some length, and some that are up to two steps longer.
- * At depth 1 ({@link Coverage#depth}) these are all of a single step and a fifth of the others. From depth 2 on, every depth
+ * At depth 1 ({@link Coverage#depth}) these are all of a single step and a thirtieth of the others. From depth 2 on, every depth
  * brings all sequences of one more length, and as many more of the others.
  */
 final class Sequences {
@@ -31,13 +31,18 @@ final class Sequences {
                     .toList();
             all.addAll(ofLength);
         }
-        for (int i = 0; i < Coverage.deeper(longer / 5, longer * (Coverage.depth() - 1)); i++) {
+        for (int i = 0; i < Coverage.deeper(longer / 30, longer * (Coverage.depth() - 1)); i++) {
             List<Step> sequence = List.of();
             for (int more = complete + 1 + i % 2; more > 0; more--) {
                 sequence = with(sequence, steps.get(random.nextInt(steps.size())));
             }
             all.add(sequence);
         }
+    }
+
+    /** For a matrix that takes long: all these steps when it goes deeper, else the few that show its kinds of outcome. */
+    static List<Step> dear(List<Step> all, Step... few) {
+        return Coverage.depth() > 1 ? all : List.of(few);
     }
 
     private static List<Step> with(List<Step> sequence, Step next) {

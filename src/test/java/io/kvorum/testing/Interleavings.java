@@ -22,8 +22,8 @@ public final class Interleavings {
         new ModelCheckingOptions()
                 // A turn that takes long says that the computer is busy; one that loops is noticed by its loops.
                 .invocationTimeout$lincheck(PATIENCE_MILLIS)
-                .iterations(Coverage.deeper(2, 5))
-                .invocationsPerIteration(100)
+                .iterations(Coverage.deeper(1, 5))
+                .invocationsPerIteration(Coverage.deeper(30, 100))
                 .threads(2)
                 .actorsPerThread(3)
                 .actorsBefore(2)

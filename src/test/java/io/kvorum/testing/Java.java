@@ -3,6 +3,8 @@ package io.kvorum.testing;
 import io.kvorum.config.BuildVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** What runs Kvorum in a process of its own. */
 public final class Java {
@@ -16,6 +18,12 @@ public final class Java {
     /** The {@code java} that runs this test. */
     public static String executable() {
         return home().resolve("bin").resolve("java").toString();
+    }
+
+    /** That {@code java} for a process that lives for seconds: what compiler and collector do for long lives only costs. */
+    public static List<String> shortLived(String... arguments) {
+        Stream<String> java = Stream.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        return Stream.concat(java, Stream.of(arguments)).toList();
     }
 
     /** The jar that applications depend on, as an absolute path. */

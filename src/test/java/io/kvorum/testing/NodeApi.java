@@ -121,11 +121,11 @@ public record NodeApi(URI base) {
     }
 
     /** The same with these headers. */
-    public Answer call(String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
+    public Answer call(
+            String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
         HttpRequest.Builder request = request(pathAndQuery);
         headers.forEach(request::header);
-        return send(request
-                .timeout(patience)
+        return send(request.timeout(patience)
                 .header("Content-Type", "application/json")
                 .method(method, json == null ? BodyPublishers.noBody() : BodyPublishers.ofString(json.toString())));
     }
@@ -137,7 +137,11 @@ public record NodeApi(URI base) {
     private static Answer send(HttpRequest.Builder request) {
         try {
             HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body(), parse(response.body()), response.headers().firstValue("ETag").orElse(null));
+            return new Answer(
+                    response.statusCode(),
+                    response.body(),
+                    parse(response.body()),
+                    response.headers().firstValue("ETag").orElse(null));
         } catch (ConnectException e) {
             return none(Answer.NOT_SENT);
         } catch (HttpTimeoutException e) {

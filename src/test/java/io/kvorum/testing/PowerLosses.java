@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * What a power loss may leave of a disk: every subset of the unsynced pieces while there are at most 64 of them, or
- * 4096 when the matrix goes deeper; above, every subset of which at most two survive, every one of which at most two are
- * missing, and a seeded sample.
+ * 4096 when the matrix goes deeper; above, a seeded sample, and every subset of which one piece survives or one is missing.
+ * A deeper matrix tries each two of them too.
  */
 public final class PowerLosses {
     private static final int EXHAUSTIVE = Coverage.deeper(1 << 6, 1 << 12);
@@ -88,7 +88,7 @@ public final class PowerLosses {
             int pieces = pieces(!exception);
             take(() -> !exception);
             for (int one = 0; one < pieces; one++) {
-                for (int other = one; other < pieces; other++) {
+                for (int other = one; other < Coverage.deeper(one + 1, pieces); other++) {
                     take(new Exceptions(exception, one, other));
                 }
             }

@@ -57,7 +57,8 @@ public final class TestNodes implements AutoCloseable {
     /** When a new cluster's level has risen, each member describes itself. That changes the member list at some moment. */
     private boolean membersRest() {
         JsonObject first = topology("node1");
-        return first.getJsonArray("members").stream().allMatch(member -> ((JsonObject) member).containsKey("describedAt"))
+        return first.getJsonArray("members").stream()
+                        .allMatch(member -> ((JsonObject) member).containsKey("describedAt"))
                 && nodes.keySet().stream().allMatch(id -> topology(id).equals(first));
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Merge is a join over the states that a cluster can reach: everything else relies on these laws. */
 class MergeLawsTest {
-    private static final int CASES = 10_000;
+    private static final int CASES = Coverage.deeper(2_000, 10_000);
 
     private static ReplicaSimulation simulate(Random random, ConflictPolicy policy) {
         return new ReplicaSimulation(random, policy).run(3 + random.nextInt(25));
