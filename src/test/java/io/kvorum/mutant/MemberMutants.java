@@ -30,7 +30,7 @@ final class MemberMutants {
                             "a member's first call tells the node; no simulated read was sooner before seed 616"),
             Mutant.of("lost-ranges-not-received", "A node that learns that it lost data receives nothing anew.")
                     .in(COORDINATOR, BEHIND, "        storage.renewActor();\n")
-                    .caughtBySeed(47, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
+                    .caughtByTest("sim.OldFilesTest", "a comparison soon brings the same records"),
             Mutant.of("actor-kept-after-a-loss", "A node that learns that it lost data keeps its actor.")
                     .in(COORDINATOR, BEHIND, "        transfer.lost();\n")
                     .in(TRANSFER, RENEWAL, "")

@@ -24,7 +24,7 @@ final class QuorumMutants {
                             READ,
                             "failure -> guarded(() -> failed(node, failure)));",
                             "failure -> guarded(() -> answered(node, null)));")
-                    .caughtBySeed(14, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
+                    .caughtBySeed(20, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("list-beyond-the-shortest-page", "A page of a list goes on where one node has not looked yet.")
                     .in(LIST, "key != null && isWithin(key, upTo)", "key != null")
                     .caughtByTest("replication.ListTallyTest", LISTS_NOTHING),
@@ -33,7 +33,7 @@ final class QuorumMutants {
                     .caughtByTest("replication.ListCoordinationTest", LISTS_NOTHING),
             Mutant.of("failed-replica-acks-a-write", "A replica that failed counts as one that has the write.")
                     .in(WRITE, "            tally.failed(node);", "            tally.acked(node);")
-                    .caughtBySeed(50, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
+                    .caughtBySeed(33, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("answers-count-twice", "One replica's answer counts as those of two.")
                     .in("quorum/Ballot.java", "        succeeded++;", "        succeeded += 2;")
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
@@ -56,7 +56,7 @@ final class QuorumMutants {
                             READ,
                             "blocking.start().onComplete(held -> complete(met), failure",
                             "complete(met);\n            blocking.start().onComplete(held -> {}, failure")
-                    .caughtBySeed(119, Promise.READS_NEVER_GO_BACK),
+                    .caughtBySeed(153, Promise.READS_NEVER_GO_BACK),
             Mutant.of(
                             "sent-called-not-applied",
                             "A call that was sent and not answered counts as certainly not applied.")
@@ -64,7 +64,7 @@ final class QuorumMutants {
                             "peer/PeerHttp.java",
                             "return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where",
                             "return new KvorumException(FailureCode.UNAVAILABLE, where")
-                    .caughtBySeed(63, Promise.NO_REFUSED_WRITE_APPEARS),
+                    .caughtBySeed(52, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("read-deadline-ignored", "A read does not end at its deadline.")
                     .in(READ, "            alarm = ports.scheduler().after(remaining, this::expired);\n", "")
                     .caughtByTest(

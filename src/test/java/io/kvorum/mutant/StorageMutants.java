@@ -16,7 +16,7 @@ final class StorageMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("ack-before-fsync", "A batch counts as durable once it is written, without its fsync.")
                     .in(WRITER, "            syncBatches();\n            fsyncNanos", "            fsyncNanos")
-                    .caughtBySeed(17, Promise.STARTS_AGAIN),
+                    .caughtBySeed(1, Promise.STARTS_AGAIN),
             Mutant.of("batch-acked-after-its-first-record", "Only the first record of a batch waits for the fsync.")
                     .in(WAL, "                batch.await(done);", """
                             if (sequence > batch.firstSequence()) {
@@ -35,7 +35,7 @@ final class StorageMutants {
                             WRITER,
                             "        forceToDisk();\n        Durable.syncDirectory(disk);",
                             "        forceToDisk();")
-                    .caughtBySeed(11, Promise.STARTS_AGAIN),
+                    .caughtBySeed(31, Promise.STARTS_AGAIN),
             Mutant.of("snapshot-without-directory-fsync", "Segments go before the rename of the snapshot is durable.")
                     .in(
                             SNAPSHOT,

@@ -32,7 +32,7 @@ final class VersionMutants {
                             "        HybridTimestamp after = wasWrong ? floor : last.max(floor);\n"
                                     + "        last = wall.compareTo(after) > 0 ? wall : after.next();",
                             "        last = wall;")
-                    .caughtBySeed(20, Promise.NO_WRITE_DONE_TWICE),
+                    .caughtBySeed(22, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("skew-accepted", "Timestamps from any future are accepted.")
                     .in("storage/RecordLimits.java", "if (ahead > settings.maxSkewMillis()) {", "if (ahead < 0) {")
                     .caughtByTest(
