@@ -84,9 +84,10 @@ final class CoordinatorVerticle extends VerticleBase {
         requests = bus.serve(
                 NodeBus.Part.REQUESTS,
                 question -> service == null ? discovery.handle(question) : service.request(question));
+        ListWarmup warmup = new ListWarmup(vertx);
         matters = bus.serve(
                 NodeBus.Part.COORDINATOR,
-                question -> service == null ? discovery.handle(question) : service.handle(question));
+                question -> service == null ? discovery.handle(question) : warmup.before(question, service::handle));
         routes = new KvBusRoutes(vertx, config, clock);
         routes.start();
         return Future.succeededFuture();

@@ -3,20 +3,21 @@ package io.kvorum.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.replication.RepairMode;
-import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ConflictPolicy;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * All nodes are stopped and started again, one after the other and as an operator is told to, while clients work. With two
  * of three nodes up, W=2 and R=2 every request that reaches a running node must be answered at once, and nothing is lost.
  */
+@Tag("long")
 class RollingRestartIT {
     private static final int CLIENTS = 6;
     private static final int ROUNDS = Math.max(1, Integer.getInteger("nemesis.kills", 2) / 25);
-    private static final int CALLS_WHILE_DOWN = Coverage.deeper(30, 100);
+    private static final int CALLS_WHILE_DOWN = 100;
     /** So long that on a busy machine no deadline decides. */
     private static final int TIMEOUT_MILLIS = 30_000;
 

@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +25,11 @@ final class KeyIndexBuild {
 
     /** Each stands at its first key that was not merged; the one with the least comes first. */
     private final PriorityQueue<KeyCursor> runs = new PriorityQueue<>();
-    /** Bytes of heap that the runs take, and lose block by block. */
+    /** Takes the runs' next blocks. As objects of their own, tens of megabytes of them would make each collection long. */
+    private ByteBuffer slab = ByteBuffer.allocate(0);
+
+    private final int slabLength;
+    /** Bytes of heap that the runs take. */
     private long runMemory;
 
     private final SortedKeys merged = new SortedKeys();
@@ -32,7 +37,9 @@ final class KeyIndexBuild {
     private final List<byte[]> changed = new ArrayList<>();
     private int followed;
 
-    KeyIndexBuild(KeyTable table) {
+    /** @param fullSlabLength 0 gives each block a slab of its own, which goes when the block is merged */
+    KeyIndexBuild(KeyTable table, int fullSlabLength) {
+        this.slabLength = (int) Math.min(fullSlabLength, 2L * table.liveKeys());
         this.table = table;
     }
 
@@ -70,16 +77,29 @@ final class KeyIndexBuild {
         keys.sort(Arrays::compareUnsigned);
         SortedKeys sorted = new SortedKeys();
         keys.forEach(sorted::add);
-        Queue<KeyBlock> blocks = new ArrayDeque<>(sorted.blocks());
-        runMemory += sorted.memory();
-        KeyCursor run = new KeyCursor(() -> {
-            KeyBlock next = blocks.poll();
-            runMemory -= next == null ? 0 : next.memory();
-            return next;
-        });
+        Queue<ByteBuffer> blocks = new ArrayDeque<>();
+        sorted.blocks().forEach(block -> blocks.add(inSlab(block)));
+        KeyCursor run = new KeyCursor(() -> blocks.isEmpty() ? null : outOfSlab(blocks.remove()));
         if (run.next()) {
             runs.add(run);
         }
+    }
+
+    private ByteBuffer inSlab(KeyBlock block) {
+        if (slab.remaining() < block.end()) {
+            slab = ByteBuffer.allocate(Math.max(slabLength, block.end()));
+            runMemory += slab.capacity();
+        }
+        ByteBuffer place = slab.slice(slab.position(), block.end());
+        slab.put(block.entries(), 0, block.end());
+        return place;
+    }
+
+    private KeyBlock outOfSlab(ByteBuffer place) {
+        runMemory -= slabLength == 0 ? place.capacity() : 0;
+        byte[] entries = new byte[place.remaining()];
+        place.get(entries);
+        return new KeyBlock(entries, entries.length);
     }
 
     private void mergeSome() {

@@ -25,6 +25,7 @@ final class KeyList {
 
     private final KeyTable table;
     private final long mostBytes;
+    private final int slabLength;
     private final ToLongFunction<Packed> hashOfDots;
     /** At most one of them is there. */
     private KeyIndex index;
@@ -32,12 +33,13 @@ final class KeyList {
     private KeyIndexBuild build;
 
     /**
-     * @param mostBytes the index goes when it and the records take as much
+     * @param memory the index goes when it and the records take all that is meant for records
      * @param hashOfDots see {@link Packer#hashOfDots}
      */
-    KeyList(KeyTable table, long mostBytes, ToLongFunction<Packed> hashOfDots) {
+    KeyList(KeyTable table, MemorySettings memory, ToLongFunction<Packed> hashOfDots) {
         this.table = table;
-        this.mostBytes = mostBytes;
+        this.mostBytes = memory.recordBytes();
+        this.slabLength = Slabs.fullLength(memory);
         this.hashOfDots = hashOfDots;
     }
 
@@ -83,8 +85,8 @@ final class KeyList {
         return new Listing(prefix, afterOrNull, maxKeys, maxBytes, nowMillis);
     }
 
-    /** Whether an index would have room if its keys had nothing in common. */
-    private boolean hasRoom() {
+    /** Whether so many indexes would have room if their keys had nothing in common. */
+    private boolean hasRoom(int indexes) {
         long[] sample = new long[2];
         for (int part = 0; part < KeyTable.PARTS && sample[0] < SAMPLE; part++) {
             table.forEach(part, record -> {
@@ -92,7 +94,7 @@ final class KeyList {
                 sample[1] += record.utf8().length + ENTRY_BYTES;
             });
         }
-        return sample[0] == 0 || sample[1] / sample[0] * table.liveKeys() < mostBytes - table.claimedBytes();
+        return sample[0] == 0 || indexes * sample[1] / sample[0] * table.liveKeys() < mostBytes - table.claimedBytes();
     }
 
     /** One list, which yields null until it has its page. */
@@ -119,8 +121,9 @@ final class KeyList {
                 return page(indexed());
             }
             if (search == null && build == null) {
-                if (hasRoom()) {
-                    build = new KeyIndexBuild(table);
+                if (hasRoom(1)) {
+                    // Slabs of runs stay until the index is whole.
+                    build = new KeyIndexBuild(table, hasRoom(2) ? slabLength : 0);
                 } else {
                     search = new KeySearch(table, this::isWanted, MOST_LOOKED_AT + 1);
                 }

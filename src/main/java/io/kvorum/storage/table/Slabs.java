@@ -64,9 +64,13 @@ final class Slabs {
 
     Slabs(MemorySettings memory) {
         this.memory = memory;
-        // One that fills a region of G1 stays where it is; others are copied twice before they may.
+        fullLength = fullLength(memory);
+    }
+
+    /** An array that fills a region of G1 stays where it is; others are copied twice before they may. */
+    static int fullLength(MemorySettings memory) {
         int region = memory.regionBytes();
-        fullLength = (region >= USUAL && region <= LONGEST ? region : USUAL) - HEADER;
+        return (region >= USUAL && region <= LONGEST ? region : USUAL) - HEADER;
     }
 
     /** Takes a copy of a record; returns its location. */

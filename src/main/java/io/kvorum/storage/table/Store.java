@@ -41,7 +41,7 @@ public final class Store {
     public Store(long seed, MemorySettings memory) {
         this.seed = seed;
         table = new KeyTable(seed, memory, this::changing);
-        keys = new KeyList(table, memory.recordBytes(), packer::hashOfDots);
+        keys = new KeyList(table, memory, packer::hashOfDots);
     }
 
     public long seed() {
