@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 final class ListWarmup {
     private static final String NODE = "warmup";
     private static final int KEYS = 1_000;
-    private static final int PAGES = 5;
+    private static final int PAGES = 30;
     private static final long MILLIS = 60_000;
     private static final int BYTES = 16 << 20;
 
