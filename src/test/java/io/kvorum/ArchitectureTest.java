@@ -44,6 +44,7 @@ class ArchitectureTest {
             "ring",
             "quorum",
             "request",
+"access",
             "cluster",
             "storage",
             "replication",

@@ -18,6 +18,8 @@ public final class ConfigFields {
             HttpConfig.ADVERTISED,
             HttpConfig.IDLE_TIMEOUT,
             HttpConfig.TRANSPORT,
+HttpConfig.HOSTS,
+HttpConfig.ORIGINS,
             ClusterConfig.NAME,
             ClusterConfig.PEERS,
             ClusterConfig.VNODES,
@@ -51,7 +53,21 @@ public final class ConfigFields {
             LogConfig.LEVEL,
             LogConfig.FORMAT,
             LogConfig.REQUESTS,
-            LogConfig.KEYS);
+            LogConfig.KEYS,
+TlsConfig.MODE,
+TlsConfig.CERTIFICATE_FILE,
+TlsConfig.KEY_FILE,
+TlsConfig.AUTHORITIES_FILE,
+TlsConfig.CLIENT_AUTHORITIES_FILE,
+AccessConfig.ACCOUNTS_FILE,
+AccessConfig.CLUSTER_SECRET_FILE,
+AccessConfig.REQUIRED,
+AccessConfig.REFUSE_OPEN,
+AccessConfig.BUS,
+JwtConfig.KEYS_FILE,
+JwtConfig.ISSUER,
+JwtConfig.AUDIENCE,
+JwtConfig.RIGHTS_CLAIM);
 
     private static final Map<String, ConfigField<?>> BY_PATH =
             ALL.stream().collect(Collectors.toMap(ConfigField::path, field -> field));

@@ -1,5 +1,7 @@
 package io.kvorum.config;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -24,7 +26,7 @@ public final class ConfigLoader {
 
     /** Variables of the command line, which are no settings of a node. */
     private static final Set<String> FOREIGN_VARIABLES =
-            Set.of(ENV_PREFIX + "SERVER", ENV_PREFIX + "CONF", ENV_PREFIX + "LOCK_TOKEN");
+            Stream.of("SERVER", "CONF", "LOCK_TOKEN", "TOKEN", "TOKEN_FILE", "CACERT", "CERT", "KEY").map(name -> ENV_PREFIX + name).collect(Collectors.toUnmodifiableSet());
 
     private static final String SCHEMA_KEY = "$schema";
     private static final String CODE = "code";
@@ -44,8 +46,8 @@ public final class ConfigLoader {
      * Layers all that a process is started with. Blocks while it reads the file.
      *
      * @param file the JSON file, empty for none
-     * @param environment all variables; those that do not begin with {@code KVORUM_} are ignored, and so are {@code
-     *     KVORUM_SERVER}, {@code KVORUM_CONF} and {@code KVORUM_LOCK_TOKEN}, which are for the command line, those that Kubernetes makes for a service,
+     * @param environment all variables; those that do not begin with {@code KVORUM_} are ignored, and so are those
+     *     of the command line, such as {@code KVORUM_SERVER} and {@code KVORUM_TOKEN}, those that Kubernetes makes for a service,
      *     and empty ones, unless empty text is a value of their setting
      * @param flags text by dotted path, for example {@code quorum.w} to {@code 2}
      * @throws ConfigException when anything is wrong in any layer; it carries all errors

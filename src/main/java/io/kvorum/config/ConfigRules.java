@@ -1,5 +1,6 @@
 package io.kvorum.config;
 
+import java.util.Objects;
 import io.kvorum.cluster.Member;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -37,7 +38,9 @@ final class ConfigRules {
             new Rule(
                     ConfigRules::canBeCalled,
                     List.of(HttpConfig.ADVERTISED, HttpConfig.HOST, ClusterConfig.PEERS, ClusterConfig.JOIN)),
-            new Rule(ConfigRules::listensToOthers, List.of(HttpConfig.PORT, ClusterConfig.PEERS, ClusterConfig.JOIN)));
+            new Rule(ConfigRules::listensToOthers, List.of(HttpConfig.PORT, ClusterConfig.PEERS, ClusterConfig.JOIN)),
+neededWith(TlsConfig.CERTIFICATE_FILE, TlsConfig.MODE), neededWith(TlsConfig.KEY_FILE, TlsConfig.MODE),
+neededWith(JwtConfig.ISSUER, JwtConfig.KEYS_FILE), neededWith(JwtConfig.AUDIENCE, JwtConfig.KEYS_FILE), neededWith(JwtConfig.KEYS_FILE, JwtConfig.ISSUER));
 
     private ConfigRules() {}
 
@@ -93,7 +96,15 @@ final class ConfigRules {
                 List.of(field, base));
     }
 
-    private static String by(Settings settings, ConfigField<?> field) {
+    /** The one must be set once the other is not as by default. */
+private static Rule neededWith(ConfigField<String> field, ConfigField<?> other) {
+return new Rule((settings, errors) -> {
+if (settings.get(field) == null && !Objects.equals(settings.get(other), other.defaultValue())) {
+String expected = field.range() + ", because " + other + " is set" + by(settings, other);
+errors.add(new ConfigError(field.path(), settings.source(field, field.path()), "nothing", expected)); }
+}, List.of(field, other)); }
+
+private static String by(Settings settings, ConfigField<?> field) {
         return " (" + settings.source(field, field.path()) + ")";
     }
 

@@ -1,19 +1,22 @@
 package io.kvorum.config;
 
+import java.util.List;
 import java.util.Objects;
 
 /**
  * Where the node listens and what it tells others about it.
  *
- * @param host default 127.0.0.1, a host name, an IPv4 or an IPv6 address without brackets; there is no authentication,
- *     so anything but loopback is a decision
+ * @param host default 127.0.0.1, a host name, an IPv4 or an IPv6 address without brackets; without accounts
+ *     anything but loopback is a decision
  * @param port default 8080, -1..65535; 0 takes any free port, {@link #NO_PORT} none at all
  * @param advertised default localhost:port on 127.0.0.1, else host:port, host:port with a port of 1..65535, not a
  *     wildcard; null when it follows host and port
  * @param idleTimeoutMs ms, default 60000, 100..3600000; longer than {@code quorum.maxTimeoutMs}
  * @param transport default auto, one of auto, io_uring, epoll, jdk; how sockets are waited for and written to
+ * @param hosts default [], at most 100, each a host name without a port; empty for any
+ * @param origins default [], at most 100, each an origin like https://shop.example.com, without a path
  */
-public record HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport) {
+public record HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport, List<String> hosts, List<String> origins) {
     /** The port of a node that serves no HTTP. */
     public static final int NO_PORT = -1;
 
@@ -26,7 +29,7 @@ public record HttpConfig(String host, int port, String advertised, long idleTime
                             "^([0-9A-Fa-f:.]{2,45}|" + Address.HOST_PATTERN + ")$",
                             Address::isHost),
                     Address.LOOPBACK,
-                    "The interface to listen on. There is no authentication:"
+                    "The interface to listen on. Without accounts"
                             + " anything but loopback needs a network you trust.")
             .flag("--addr");
 
@@ -63,10 +66,24 @@ public record HttpConfig(String host, int port, String advertised, long idleTime
             "How the node speaks to the kernel about sockets, and with io_uring about its log: auto takes io_uring where the"
                     + " kernel lets it, else epoll, else what the JDK has. An embedding application decides for itself.");
 
-    public HttpConfig {
+    static final ConfigField<List<String>> HOSTS = ConfigField.of("http.hosts",
+new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")), List.of(),
+"The names under which the node answers, against DNS rebinding; empty is any. IP addresses, localhost"
++ " and the host of http.advertised always do.");
+static final ConfigField<List<String>> ORIGINS = ConfigField.of("http.origins",
+new TextsType(new TextType("an origin like https://shop.example.com, without a path", "^[A-Za-z][A-Za-z0-9+.-]*://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$")), List.of(),
+"The foreign web pages that may call the API (CORS).");
+
+public HttpConfig {
         Objects.requireNonNull(host, "host");
-        Objects.requireNonNull(transport, "transport");
-    }
+        Objects.requireNonNull(transport, "transport"); hosts = List.copyOf(hosts); origins = List.copyOf(origins); }
+
+/** Under any name, and for no foreign page. */
+public HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport) {
+this(host, port, advertised, idleTimeoutMs, transport, List.of(), List.of()); }
+
+/** Whether other machines may reach the node. */
+public boolean listensBeyondLoopback() { return listens() && !Address.isLoopback(host); }
 
     /**
      * The address to tell others, {@code host:port}.
@@ -115,7 +132,7 @@ public record HttpConfig(String host, int port, String advertised, long idleTime
                 settings.intOf(PORT),
                 settings.get(ADVERTISED),
                 settings.get(IDLE_TIMEOUT),
-                settings.get(TRANSPORT));
+                settings.get(TRANSPORT), settings.get(HOSTS), settings.get(ORIGINS));
     }
 
     void into(Settings settings) {
@@ -123,6 +140,6 @@ public record HttpConfig(String host, int port, String advertised, long idleTime
                 .put(PORT, port)
                 .put(ADVERTISED, advertised)
                 .put(IDLE_TIMEOUT, idleTimeoutMs)
-                .put(TRANSPORT, transport);
+                .put(TRANSPORT, transport).put(HOSTS, hosts).put(ORIGINS, origins);
     }
 }

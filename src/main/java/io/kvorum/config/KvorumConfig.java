@@ -24,6 +24,9 @@ import java.util.Objects;
  * @param clock how far clocks are trusted
  * @param limits what is refused
  * @param log what is logged
+ * @param tls how connections are encrypted
+ * @param access who gets in
+ * @param jwt which tokens of an identity provider are accounts
  */
 public record KvorumConfig(
         NodeConfig node,
@@ -37,7 +40,7 @@ public record KvorumConfig(
         TombstonesConfig tombstones,
         ClockConfig clock,
         LimitsConfig limits,
-        LogConfig log) {
+        LogConfig log, TlsConfig tls, AccessConfig access, JwtConfig jwt) {
     static final ConfigField<ConflictPolicy> CONFLICTS = ConfigField.of(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
@@ -58,7 +61,7 @@ public record KvorumConfig(
         Objects.requireNonNull(conflicts, "conflicts");
         Objects.requireNonNull(repair, "repair");
         Settings settings =
-                settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log);
+                settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, tls, access, jwt);
         List<ConfigError> errors = new ArrayList<>();
         ConfigRules.checkValues(settings, errors);
         ConfigRules.checkTogether(settings, errors);
@@ -68,7 +71,11 @@ public record KvorumConfig(
         cluster = cluster.withPeers(ClusterConfig.others(settings));
     }
 
-    /** A single durable node on 127.0.0.1:8080 with its data in ./data. */
+    /** Without TLS and without accounts. */
+public KvorumConfig(NodeConfig node, HttpConfig http, ClusterConfig cluster, QuorumConfig quorum, ConflictPolicy conflicts, RepairMode repair, WalConfig wal, SnapshotConfig snapshot, TombstonesConfig tombstones, ClockConfig clock, LimitsConfig limits, LogConfig log) {
+this(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, TlsConfig.DEFAULT, AccessConfig.DEFAULT, JwtConfig.DEFAULT); }
+
+/** A single durable node on 127.0.0.1:8080 with its data in ./data. */
     public static KvorumConfig defaults() {
         return ConfigLoader.fromJson(new JsonObject());
     }
@@ -84,7 +91,10 @@ public record KvorumConfig(
         return ConfigLoader.override(this, overrides);
     }
 
-    /** How the node finds the replicas of a key; the same on every member. */
+    /** Whether a file of accounts or an identity provider is named. */
+public boolean namesAccounts() { return access.accountsFile() != null || jwt.keysFile() != null; }
+
+/** How the node finds the replicas of a key; the same on every member. */
     public Placement placement() {
         return new Placement(quorum.n(), cluster.vnodes());
     }
@@ -119,7 +129,7 @@ public record KvorumConfig(
 
     /** A copy of all values, for rules and layers. */
     Settings settings() {
-        return settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log);
+        return settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, tls, access, jwt);
     }
 
     private static Settings settings(
@@ -134,7 +144,7 @@ public record KvorumConfig(
             TombstonesConfig tombstones,
             ClockConfig clock,
             LimitsConfig limits,
-            LogConfig log) {
+            LogConfig log, TlsConfig tls, AccessConfig access, JwtConfig jwt) {
         Settings settings = new Settings();
         node.into(settings);
         http.into(settings);
@@ -146,7 +156,7 @@ public record KvorumConfig(
         tombstones.into(settings);
         clock.into(settings);
         limits.into(settings);
-        log.into(settings);
+        log.into(settings); tls.into(settings); access.into(settings); jwt.into(settings);
         return settings;
     }
 
@@ -166,6 +176,6 @@ public record KvorumConfig(
                 TombstonesConfig.from(settings),
                 ClockConfig.from(settings),
                 LimitsConfig.from(settings),
-                LogConfig.from(settings));
+                LogConfig.from(settings), TlsConfig.from(settings), AccessConfig.from(settings), JwtConfig.from(settings));
     }
 }

@@ -53,7 +53,7 @@ public record NodeConfig(String id, String dataDir, String zone) {
         this(id, dataDir, null);
     }
 
-    private static boolean isPath(String text) {
+    static boolean isPath(String text) {
         try {
             return !Path.of(text).toString().isEmpty();
         } catch (InvalidPathException e) {

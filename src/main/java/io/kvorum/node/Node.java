@@ -1,5 +1,8 @@
 package io.kvorum.node;
 
+import io.kvorum.runtime.FileWatch;
+import io.micrometer.core.instrument.Gauge;
+import java.util.concurrent.Executors;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
@@ -43,7 +46,9 @@ import org.slf4j.LoggerFactory;
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private final Vertx vertx;
+    private static final long LOOK_MILLIS = 1_000;
+
+private final Vertx vertx;
     private final KvorumConfig config;
     private final boolean salvage;
     private final Clock clock = new SystemClock();
@@ -51,6 +56,7 @@ public final class Node {
     private final NodeState state = new NodeState(clock);
     private final NodeView view;
     private final TakenCalls taken = new TakenCalls();
+private final FileWatch files = new FileWatch();
     private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory());
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
@@ -63,7 +69,8 @@ public final class Node {
     private DiskMeters diskMeters;
     private HttpVerticle http;
     private volatile CoordinatorVerticle coordinator;
-    private Future<Void> stopped;
+    private long filesTimer = -1;
+private Future<Void> stopped;
 
     private Node(Vertx vertx, KvorumConfig config, boolean salvage) {
         this.vertx = vertx;
@@ -113,7 +120,7 @@ public final class Node {
         JvmMeters.register(registry);
         ServerLoad load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
         http = new HttpVerticle(config, clock, registry, state, view, taken, load, BuildVersion.read());
-        return vertx.<Void>executeBlocking(() -> openDisk(directory))
+        return vertx.<Void>executeBlocking(this::watchFiles).compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> deploy(http))
                 .compose(listening -> {
                     StorageVerticle opening = new StorageVerticle(
@@ -136,7 +143,14 @@ public final class Node {
                 .onSuccess(ready -> state.enter(HealthSource.Status.UP));
     }
 
-    private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
+    /** Reads the files that the settings name, and goes on to look whether they change. */
+private Void watchFiles() {
+Gauge.builder("kvorum.files.stale", files, FileWatch::stale).description("Changed files of certificates, accounts and secrets that the node could not use").register(registry);
+if (!files.isEmpty()) { filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> vertx.executeBlocking(Executors.callable(files::look))); }
+return null;
+}
+
+private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
         StoredState.Ports ports = new StoredState.Ports(disk, clock, entropy, salvage);
         StoredState stored = StoredState.read(ports, config, address(), recovered);
         requireReachable(stored.topology());
@@ -199,6 +213,7 @@ public final class Node {
 
     /** The HTTP server first, for it still passes on what is in flight; then the others as they were built, backwards. */
     private Future<Void> undeployAll() {
+vertx.cancelTimer(filesTimer);
         return undeploy(deployed.pollLast()).transform(closed -> undeployRest(closed.cause()));
     }
 

@@ -1,0 +1,7 @@
+/**
+ * Who a caller is and what it may do: {@link io.kvorum.access.Accounts} with their {@link io.kvorum.access.Rights}, and the secret
+ * by which nodes know each other.
+ *
+ * <p>Room rule: pure; no message and no {@code toString} holds a secret.
+ */
+package io.kvorum.access;
