@@ -28,6 +28,7 @@ SETTINGS = ["snapshot.intervalSeconds=86400"]
 COMPILING = 0.05
 MOST_WARMUPS = 200
 NICE = 6
+FIGURES = ["µs", "other's", "ratio", "lowest", "highest"]
 
 
 def run(context: Any) -> None:
@@ -35,38 +36,44 @@ def run(context: Any) -> None:
     jars = [options.jar, *(options.baseline or [options.jar])]
     cells: list[dict[str, Any]] = []
     for kind in (kind for kind in (Kvorum1, Kvorum3) if kind.name in options.subjects):
-        starts = [one_start(context, kind, jars, number) for number in range(options.starts)]
+        given = [{"jar": jar, "prefix": f"build{i}-", "settings": SETTINGS} for i, jar in enumerate(jars)]
+        kinds = [type(kind.__name__, (kind,), each) for each in given]
+        starts = [one_start(context, kinds, number) for number in range(options.starts)]
         cells += [{"subject": kind.name, "op": op, "cpu_us": [each for start in starts for each in start[op]]} for op in OPS]
         context.save({"jars": [str(jar) for jar in jars], "cells": cells})
     show(cells, jars)
 
 
-def one_start(context: Any, kind: type, jars: list[Path], number: int) -> dict[str, list[list[float]]]:
-    """For each operation and round the microseconds of a request, in the order of the jars."""
+def one_start(context: Any, kinds: list[type], number: int) -> dict[str, list[list[float]]]:
+    """For each operation and round the microseconds of a request, in the order of the kinds."""
     options = context.options
     # The builds take turns in being the first to start.
-    order = [(number + i) % len(jars) for i in range(len(jars))]
-    kinds = [type(kind.__name__, (kind,), {"jar": jars[i], "prefix": f"build{i}-", "settings": SETTINGS}) for i in order]
+    order = [(number + i) % len(kinds) for i in range(len(kinds))]
     measured: dict[str, list[list[float]]] = {op: [] for op in OPS}
-    with context.started_together(kinds) as subjects:
+    with context.started_together([kinds[i] for i in order]) as subjects:
         for subject in subjects:
             fill(subject, options.keys, options.value_bytes, 256)
+        favour_compilers(subjects)
         settle(subjects, options)
         with on_one_core(subjects):
             for op in OPS * options.rounds:
                 found = costs(subjects, load_of(options, op, CONNECTIONS), options.seconds)
-                measured[op].append([found[order.index(i)] for i in range(len(jars))])
+                measured[op].append([found[order.index(i)] for i in range(len(kinds))])
                 progress(f"{subjects[0].name}, start {number + 1}, {op}: " + ", ".join(f"{us:.2f} µs" for us in measured[op][-1]))
     return measured
 
 
-def settle(subjects: list[Any], options: Any) -> None:
-    """Until its compilers rest, a JVM differs from its twin by a third. They get the processors first, which shortens that."""
+def favour_compilers(subjects: list[Any]) -> None:
+    """They get the processors first, and so rest sooner. It bends no processor time, but would bend requests a second."""
     for subject in subjects:
         for thread in threads(subject):
             with contextlib.suppress(OSError):
                 if not is_compiler(thread):
                     os.setpriority(os.PRIO_PROCESS, int(thread.name), NICE)
+
+
+def settle(subjects: list[Any], options: Any) -> None:
+    """Until its compilers rest, a JVM differs from its twin by a third."""
     for _ in range(1 if options.quick else MOST_WARMUPS):
         before = [(compiling_seconds(subject), all_seconds(subject)) for subject in subjects]
         for op in OPS:
@@ -108,7 +115,7 @@ def costs(subjects: list[Any], load: Any, seconds: int) -> list[float]:
     found = []
     for subject, result, began in zip(subjects, load_all(subjects, load, seconds), before, strict=True):
         if result["failed"] > 0 or result["requests"] == 0:
-            raise Failure(f"{subject.jar}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
+            raise Failure(f"{subject.jar or subject.name}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
         found.append(1e6 * (all_seconds(subject) - compiling_seconds(subject) - began) / result["requests"])
     return found
 
@@ -135,13 +142,17 @@ def compiling_seconds(subject: Any) -> float:
     return nanos / 1e9
 
 
+def beside(rounds: list[list[float]], other: int) -> list[float | str]:
+    """The FIGURES of the first of each round beside another one."""
+    ratios = [each[0] / each[other] for each in rounds]
+    medians = [statistics.median(each[build] for each in rounds) for build in (0, other)]
+    return [*medians, *(f"{ratio:.3f}" for ratio in (statistics.median(ratios), min(ratios), max(ratios)))]
+
+
 def show(cells: list[dict[str, Any]], jars: list[Path]) -> None:
-    rows = []
-    for cell in cells:
-        for i, jar in enumerate(jars[1:], start=1):
-            ratios = [each[0] / each[i] for each in cell["cpu_us"]]
-            medians = [statistics.median(each[build] for each in cell["cpu_us"]) for build in (0, i)]
-            spread = [f"{ratio:.3f}" for ratio in (statistics.median(ratios), min(ratios), max(ratios))]
-            rows.append([f"{cell['subject']} beside {jar.name}", cell["op"], *medians, *spread])
-    headers = ["builds", "op", "µs", "other's", "ratio", "lowest", "highest"]
-    table("Processor time of all servers for a request: medians of the rounds", headers, rows)
+    rows = [
+        [f"{cell['subject']} beside {jar.name}", cell["op"], *beside(cell["cpu_us"], i)]
+        for cell in cells
+        for i, jar in enumerate(jars[1:], start=1)
+    ]
+    table("Processor time of all servers for a request: medians of the rounds", ["builds", "op", *FIGURES], rows)

@@ -45,7 +45,7 @@ def _put_all(subject, first, last, value_bytes, connections, prefix):
 
 def _wrk_command(subject, first, last, value_bytes, connections, prefix):
     command = ["wrk", "-t1", f"-c{connections}", "-d36000s", "--timeout", "60s"]
-    command += ["-s", WRK / "fill.lua", subject.url, "--", f"prefix={prefix}"]
+    command += ["-s", WRK / "fill.lua", subject.url, "--", f"prefix={prefix}", *subject.credentials()]
     command += [f"from={first}", f"to={last}", f"bytes={value_bytes}"]
     # Nothing is measured here: a write that has to wait long is still a key stored.
     return [*command, "query=?timeoutMs=30000"]

@@ -39,7 +39,7 @@ class Load:
 
 def wrk_command(subject, load, seconds, seed):
     command = ["wrk", "-t1", f"-c{load.connections}", f"-d{seconds}s", "--timeout", f"{TIMEOUT_SECONDS}s"]
-    command += ["-s", WRK / "requests.lua", subject.url, "--", f"prefix={load.prefix}"]
+    command += ["-s", WRK / "requests.lua", subject.url, "--", f"prefix={load.prefix}", *subject.credentials()]
     command += [f"keys={load.keys}", f"bytes={load.value_bytes}", f"puts={PUTS[load.op]}", f"seed={seed}"]
     command += WRK_ARGUMENTS.get(load.op, [])
     if load.rate is not None:

@@ -18,6 +18,7 @@ import growth
 import lists
 import overload
 import rate
+import security
 import sessions
 import sizes
 import slow_replica
@@ -43,6 +44,7 @@ MODES = {
     "lists": lists,
     "sessions": sessions,
     "builds": builds,
+    "security": security,
 }
 QUICK = {
     "settle": 1,
@@ -55,12 +57,16 @@ QUICK = {
 }
 
 
-def names(text):
+def names(text, known=ALL):
     found = text.split(",")
-    unknown = [name for name in found if name not in ALL]
+    unknown = [name for name in found if name not in known]
     if unknown:
-        raise argparse.ArgumentTypeError(f"unknown: {', '.join(unknown)}; there are {', '.join(ALL)}")
+        raise argparse.ArgumentTypeError(f"unknown: {', '.join(unknown)}; there are {', '.join(known)}")
     return found
+
+
+def parts(text):
+    return names(text, security.PARTS)
 
 
 def jar_file(text):
@@ -112,7 +118,7 @@ def parser():
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
-    add("--starts", type=positive, metavar="N", help="of turns and builds: no JVM compiles as the one before (default: 1)")
+    add("--starts", type=positive, metavar="N", help="of turns, builds and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--overload-connections", type=positives, metavar="N,N", help="(default: 256,512,1024,2048,4096)")
@@ -125,6 +131,7 @@ def parser():
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
     add("--minutes", type=positive, metavar="N", help="of sessions (default: 12)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds (default: the same jar)")
+    add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
@@ -152,6 +159,7 @@ DEFAULTS = {
     "soak_seconds": 60,
     "minutes": 12,
     "baseline": None,
+    "parts": list(security.PARTS),
     "java_opts": None,
     "out": ROOT / "target" / "compare",
     "data": None,
@@ -180,6 +188,8 @@ def options_of(arguments):
         root.error(f"only builds measures beside a --baseline, found {options.mode}")
     if options.mode == "turns" and not turns.pairs_of(options):
         root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
+    if options.mode == "security" and not any(name.startswith("kvorum") for name in options.subjects):
+        root.error("security measures Kvorum: name kvorum-1 or kvorum-3 among the --subjects")
     return options
 
 

@@ -81,6 +81,10 @@ class Subject:
         """Keys stored at the node that is asked; None where nothing is."""
         return None
 
+    def credentials(self):
+        """As the scripts for wrk take them."""
+        return []
+
     def require_keys(self, count):
         found = self.key_count()
         if found is not None and found != count:
@@ -255,22 +259,25 @@ class Kvorum(Subject):
         for i, server in enumerate(self.servers):
             self.await_answer(server, lambda: self.complete(self.url_of(i)))
 
+    def ask(self, url, seconds=5):
+        return get(url, seconds)
+
     def complete(self, url):
         """Whether this node takes requests and has all the others at hand."""
-        health = json.loads(get(f"{url}/health"))
+        health = json.loads(self.ask(f"{url}/health"))
         return health["ready"] and health["reachable"] == self.nodes
 
     def metrics(self):
-        return get(f"{self.url}/metrics", seconds=30)
+        return self.ask(f"{self.url}/metrics", seconds=30)
 
     def key_count(self):
-        return json.loads(get(f"{self.url}/health"))["keys"]
+        return json.loads(self.ask(f"{self.url}/health"))["keys"]
 
     def fsyncs(self):
         return metric(self.metrics(), "kvorum_wal_fsync_seconds_count")
 
     def version(self):
-        return json.loads(get(f"{self.url}/health"))["version"]
+        return json.loads(self.ask(f"{self.url}/health"))["version"]
 
 
 class Kvorum1(Kvorum):

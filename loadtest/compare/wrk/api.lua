@@ -1,4 +1,4 @@
--- The requests as text, so that a request costs wrk one concatenation.
+-- The requests as text, so that a request costs wrk one concatenation. With tokenfile=PATH they carry that token.
 
 local api = {}
 
@@ -21,9 +21,12 @@ local function name(prefix, number)
 end
 
 -- The two parts of a request's head between which the key goes, if there is one in its path.
-local function head(method, path, query, length)
+local function head(given, method, path, query, length)
   local line = method .. ' ' .. path
   local rest = query .. ' HTTP/1.1\r\nHost: localhost\r\n'
+  if given.tokenfile then
+    rest = rest .. 'Authorization: Bearer ' .. io.lines(given.tokenfile)() .. '\r\n'
+  end
   if length then
     rest = rest .. 'Content-Type: application/json\r\nContent-Length: ' .. length .. '\r\n'
   end
@@ -34,8 +37,8 @@ end
 function api.requests(given)
   local prefix, query = given.prefix, given.query or ''
   local body = '{"value":"' .. string.rep('x', tonumber(given.bytes)) .. '"}'
-  local put_line, put_rest = head('PUT', '/kv/', query, #body)
-  local get_line, get_rest = head('GET', '/kv/', query)
+  local put_line, put_rest = head(given, 'PUT', '/kv/', query, #body)
+  local get_line, get_rest = head(given, 'GET', '/kv/', query)
   if given.create then
     put_rest = put_rest:sub(1, -3) .. 'If-None-Match: *\r\n\r\n'
   end
@@ -49,7 +52,7 @@ end
 
 -- A function from a key's number to a request for the page behind it.
 function api.pages(given)
-  local line, rest = head('GET', '/kv?prefix=' .. given.prefix .. '&limit=' .. given.page .. '&after=', '')
+  local line, rest = head(given, 'GET', '/kv?prefix=' .. given.prefix .. '&limit=' .. given.page .. '&after=', '')
   return function(number)
     return line .. name(given.prefix, number) .. rest
   end
@@ -60,7 +63,7 @@ function api.batches(given)
   local prefix, count, keys = given.prefix, tonumber(given.batch), tonumber(given.keys)
   local behind = '","value":"' .. string.rep('x', tonumber(given.bytes)) .. '"}'
   local length = count * (#'{"key":"' + #name(prefix, 1) + #behind + 1) + 1
-  local line, rest = head('POST', '/kv', '', length)
+  local line, rest = head(given, 'POST', '/kv', '', length)
   return function(number)
     local writes = {}
     for i = 1, count do
