@@ -44,7 +44,7 @@ class ArchitectureTest {
             "ring",
             "quorum",
             "request",
-"access",
+            "access",
             "cluster",
             "storage",
             "replication",

@@ -14,23 +14,40 @@ import java.util.regex.Pattern;
  * @param revoked such an account stays in the file: without the last one the node would let everybody in
  * @param changedBy who created or revoked it, in their own words, for the audit trail; null when nobody said
  */
-public record Account(String name, String sha256, String commonName, Rights rights, Instant expires, boolean revoked, String changedBy) {
-private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
-private static final Pattern SHA256 = Pattern.compile("[0-9A-Fa-f]{64}");
+public record Account(
+        String name,
+        String sha256,
+        String commonName,
+        Rights rights,
+        Instant expires,
+        boolean revoked,
+        String changedBy) {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    private static final Pattern SHA256 = Pattern.compile("[0-9A-Fa-f]{64}");
 
-/** @throws IllegalArgumentException when a part is not as it must be */
-public Account {
-Objects.requireNonNull(rights, "rights");
-if (name == null || !NAME.matcher(name).matches()) {
-throw new IllegalArgumentException("the name of an account is 1 to 64 letters, digits, dots, dashes, underscores or @, the first a letter or digit"); }
-if ((sha256 == null) == (commonName == null)) {
-throw new IllegalArgumentException("an account has either the \"sha256\" of a token or the \"commonName\" of a certificate"); }
-if (sha256 != null && !SHA256.matcher(sha256).matches()) {
-throw new IllegalArgumentException("\"sha256\" must be 64 hex digits: the hash of the token, not the token"); }
-sha256 = sha256 == null ? null : sha256.toLowerCase(Locale.ROOT);
-}
+    /** @throws IllegalArgumentException when a part is not as it must be */
+    public Account {
+        Objects.requireNonNull(rights, "rights");
+        if (name == null || !NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of an account is 1 to 64 letters, digits, dots, dashes, underscores or @, the first a letter or digit");
+        }
+        if ((sha256 == null) == (commonName == null)) {
+            throw new IllegalArgumentException(
+                    "an account has either the \"sha256\" of a token or the \"commonName\" of a certificate");
+        }
+        if (sha256 != null && !SHA256.matcher(sha256).matches()) {
+            throw new IllegalArgumentException(
+                    "\"sha256\" must be 64 hex digits: the hash of the token, not the token");
+        }
+        sha256 = sha256 == null ? null : sha256.toLowerCase(Locale.ROOT);
+    }
 
-public Account revokedBy(String who) { return new Account(name, sha256, commonName, rights, expires, true, who); }
+    public Account revokedBy(String who) {
+        return new Account(name, sha256, commonName, rights, expires, true, who);
+    }
 
-public boolean hasExpired(long wallMillis) { return expires != null && !Instant.ofEpochMilli(wallMillis).isBefore(expires); }
+    public boolean hasExpired(long wallMillis) {
+        return expires != null && !Instant.ofEpochMilli(wallMillis).isBefore(expires);
+    }
 }

@@ -1,68 +1,99 @@
 package io.kvorum.access;
 
+import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.security.MessageDigest;
+
 /** All accounts of a file. Immutable. */
 public final class Accounts {
-public static final Accounts NONE = new Accounts(List.of());
+    public static final Accounts NONE = new Accounts(List.of());
 
-private static final int DIGEST_DIGITS = 12;
+    private static final int DIGEST_DIGITS = 12;
 
-private final Map<String, Account> byName = new TreeMap<>();
-private final Map<String, Account> byCommonName = new HashMap<>();
-private final Map<Hash, Account> byHash = new HashMap<>();
+    private final Map<String, Account> byName = new TreeMap<>();
+    private final Map<String, Account> byCommonName = new HashMap<>();
+    private final Map<Hash, Account> byHash = new HashMap<>();
 
-/** @throws IllegalArgumentException when two have the same name, token or certificate */
-public Accounts(Collection<Account> accounts) {
-for (Account account : accounts) {
-requireFirst(byName.put(account.name(), account), account, "name");
-if (account.sha256() == null) { requireFirst(byCommonName.put(account.commonName(), account), account, "common name"); }
-else { requireFirst(byHash.put(new Hash(HexFormat.of().parseHex(account.sha256())), account), account, "token"); }
-}
-}
+    /** @throws IllegalArgumentException when two have the same name, token or certificate */
+    public Accounts(Collection<Account> accounts) {
+        for (Account account : accounts) {
+            requireFirst(byName.put(account.name(), account), account, "name");
+            if (account.sha256() == null) {
+                requireFirst(byCommonName.put(account.commonName(), account), account, "common name");
+            } else {
+                requireFirst(
+                        byHash.put(new Hash(HexFormat.of().parseHex(account.sha256())), account), account, "token");
+            }
+        }
+    }
 
-private static void requireFirst(Account before, Account account, String what) {
-if (before != null) { throw new IllegalArgumentException("the accounts " + before.name() + " and " + account.name() + " have the same " + what + "; keep one of them"); } }
+    private static void requireFirst(Account before, Account account, String what) {
+        if (before != null) {
+            throw new IllegalArgumentException("the accounts " + before.name() + " and " + account.name()
+                    + " have the same " + what + "; keep one of them");
+        }
+    }
 
-/** In the order of their names. */
-public List<Account> all() { return List.copyOf(byName.values()); }
+    /** In the order of their names. */
+    public List<Account> all() {
+        return List.copyOf(byName.values());
+    }
 
-public boolean isEmpty() { return byName.isEmpty(); }
+    public boolean isEmpty() {
+        return byName.isEmpty();
+    }
 
-/** Null when there is none. */
-public Account named(String name) { return byName.get(name); }
+    /** Null when there is none. */
+    public Account named(String name) {
+        return byName.get(name);
+    }
 
-/** The account whose token has this SHA-256, null when there is none. */
-public Account ofToken(byte[] sha256) { return byHash.get(new Hash(sha256)); }
+    /** The account whose token has this SHA-256, null when there is none. */
+    public Account ofToken(byte[] sha256) {
+        return byHash.get(new Hash(sha256));
+    }
 
-/** The account of a certificate that an authority vouches for, null when there is none. */
-public Account ofCertificate(String commonName) { return byCommonName.get(commonName); }
+    /** The account of a certificate that an authority vouches for, null when there is none. */
+    public Account ofCertificate(String commonName) {
+        return byCommonName.get(commonName);
+    }
 
-/** These and that one, in place of one of the same name. */
-public Accounts with(Account account) {
-Map<String, Account> all = new TreeMap<>(byName);
-all.put(account.name(), account);
-return new Accounts(all.values());
-}
+    /** These and that one, in place of one of the same name. */
+    public Accounts with(Account account) {
+        Map<String, Account> all = new TreeMap<>(byName);
+        all.put(account.name(), account);
+        return new Accounts(all.values());
+    }
 
-/** The same for the same accounts, however their files are laid out and whoever wrote them. */
-public String digest() {
-List<Account> unsigned = byName.values().stream().map(one -> new Account(one.name(), one.sha256(), one.commonName(), one.rights(), one.expires(), one.revoked(), null)).toList();
-return Tokens.sha256(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS); }
+    /** The same for the same accounts, however their files are laid out and whoever wrote them. */
+    public String digest() {
+        List<Account> unsigned = byName.values().stream()
+                .map(one -> new Account(
+                        one.name(), one.sha256(), one.commonName(), one.rights(), one.expires(), one.revoked(), null))
+                .toList();
+        return Tokens.sha256(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS);
+    }
 
-/** Compared in constant time. The place in the table depends on the hash alone, which tells nothing of a token. */
-private static final class Hash {
-private final byte[] bytes;
+    /** Compared in constant time. The place in the table depends on the hash alone, which tells nothing of a token. */
+    private static final class Hash {
+        private final byte[] bytes;
 
-Hash(byte[] bytes) { this.bytes = bytes; }
+        Hash(byte[] bytes) {
+            this.bytes = bytes;
+        }
 
-@Override public boolean equals(Object o) { return o instanceof Hash other && MessageDigest.isEqual(bytes, other.bytes); }
+        @Override
+        public boolean equals(Object o) {
+            return o instanceof Hash other && MessageDigest.isEqual(bytes, other.bytes);
+        }
 
-@Override public int hashCode() { return bytes[0] << Byte.SIZE ^ bytes[1]; }
-}
+        @Override
+        public int hashCode() {
+            return bytes[0] << Byte.SIZE ^ bytes[1];
+        }
+    }
 }

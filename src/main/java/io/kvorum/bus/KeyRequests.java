@@ -1,5 +1,6 @@
 package io.kvorum.bus;
 
+import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.port.Clock;
 import io.kvorum.request.AnswerJson;
@@ -42,11 +43,29 @@ public final class KeyRequests {
     private final NodeBus bus;
     private final RequestRules rules;
     private final Clock clock;
+    private final Check check;
 
+    /** Refuses what its sender may not ask for, by a {@link io.kvorum.failure.KvorumException}. */
+    @FunctionalInterface
+    public interface Check {
+        void require(Operation operation, String key, RequestOptions options);
+    }
+
+    /** For senders who are trusted. */
     public KeyRequests(NodeBus bus, RequestRules rules, Clock clock) {
+        this(bus, rules, clock, (operation, key, options) -> {});
+    }
+
+    private KeyRequests(NodeBus bus, RequestRules rules, Clock clock, Check check) {
         this.bus = bus;
         this.rules = rules;
         this.clock = clock;
+        this.check = check;
+    }
+
+    /** The same for the batch of somebody who may not ask for everything. */
+    public KeyRequests checkedBy(Check ofSender) {
+        return new KeyRequests(bus, rules, clock, ofSender);
     }
 
     /**
@@ -104,6 +123,11 @@ public final class KeyRequests {
      * value is a failure, as it is there.
      */
     Future<byte[]> answerWithStatus(KeyRequest request) {
+        try {
+            check.require(request.operation(), request.key(), request.options());
+        } catch (KvorumException refused) {
+            return Future.failedFuture(refused);
+        }
         return request.operation().isWrite()
                 ? write(request).map(answer -> withStatus(OK, answer))
                 : get(request).map(answer -> {

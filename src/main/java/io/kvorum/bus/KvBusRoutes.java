@@ -7,6 +7,7 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.port.Clock;
 import io.kvorum.request.AnswerJson;
+import io.kvorum.request.ListRequest;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.request.RequestField;
@@ -156,7 +157,7 @@ public final class KvBusRoutes {
     private Future<byte[]> list(JsonFields members) {
         RequestOptions options =
                 RequestOptions.read(Operation.LIST, null, LIST_OPTIONS, field -> members.get(field.name()));
-        return new ListWalk(bus, rules, clock, options).answer(() -> {});
+        return new ListWalk(bus, rules, clock, options, List.of(ListRequest.prefix(options))).answer(() -> {});
     }
 
     private Future<byte[]> get(KeyRequests.KeyRequest request) {

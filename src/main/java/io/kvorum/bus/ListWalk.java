@@ -2,6 +2,7 @@ package io.kvorum.bus;
 
 import io.kvorum.port.Clock;
 import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListJson;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestFields;
@@ -9,7 +10,11 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One client's list, page after page, for as long as that takes: the client's timeout is for each page. Used where the bus is, one
@@ -22,11 +27,17 @@ public final class ListWalk {
     private final Clock clock;
     private final RequestOptions options;
     private final long timeoutMillis;
-    private String after;
-    private boolean isOver;
+    /** Those that may have more keys. */
+    private final Queue<String> prefixes;
 
-    /** @param options of {@link io.kvorum.request.Operation#LIST} */
-    public ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options) {
+    private String after;
+
+    /**
+     * @param options of {@link io.kvorum.request.Operation#LIST}
+     * @param prefixes of the keys that are shown, in their order; none begins with another
+     */
+    public ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options, List<String> prefixes) {
+        this.prefixes = new ArrayDeque<>(prefixes);
         this.bus = bus;
         this.clock = clock;
         this.options = RequestRules.ofList(options);
@@ -34,22 +45,43 @@ public final class ListWalk {
         this.after = options.get(RequestFields.AFTER);
     }
 
-    /** The next page, which has a key unless there are none at all; null after the last. */
+    /** The next page, which has a key unless it is the last; null after that. */
     public Future<ListAnswer> next(int limit) {
-        if (isOver) {
+        if (prefixes.isEmpty()) {
             return Future.succeededFuture();
         }
         long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        ListRequest request = new ListRequest(options, after, limit, deadline);
+        return fill(List.of(), limit, deadline);
+    }
+
+    /** Goes from prefix to prefix until the page is full. With values it has those of one only, which are bounded in bytes. */
+    private Future<ListAnswer> fill(List<ListEntry> before, int limit, long deadline) {
+        return ask(limit - before.size(), deadline).compose(page -> {
+            List<ListEntry> entries = before.isEmpty()
+                    ? page.entries()
+                    : Stream.concat(before.stream(), page.entries().stream()).toList();
+            if (page.next() != null) {
+                after = page.next();
+                return Future.succeededFuture(new ListAnswer(entries, after));
+            }
+            prefixes.remove();
+            if (prefixes.isEmpty()) {
+                return Future.succeededFuture(new ListAnswer(entries, null));
+            }
+            boolean isFull = entries.size() == limit || (!entries.isEmpty() && options.has(RequestFields.VALUES));
+            return isFull
+                    ? Future.succeededFuture(new ListAnswer(
+                            entries, entries.get(entries.size() - 1).key()))
+                    : fill(entries, limit, deadline);
+        });
+    }
+
+    private Future<ListAnswer> ask(int limit, long deadline) {
+        String prefix = prefixes.element();
+        ListRequest request = new ListRequest(
+                prefix.isEmpty() ? options : options.with(RequestFields.PREFIX, prefix), after, limit, deadline);
         return bus.ask(new CoordinatorMessages.ListKeys(request), RequestRules.waitMillis(timeoutMillis))
-                .transform((page, failure) -> {
-                    if (failure != null) {
-                        return Future.failedFuture(RequestRules.ofRead(failure));
-                    }
-                    after = page.next();
-                    isOver = after == null;
-                    return Future.succeededFuture(page);
-                });
+                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
     }
 
     /**

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.Encoder;
+import io.kvorum.access.Audit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * moment at once: to wake a thread and to call the kernel for each line costs more than the line.
  *
  * <p>A reader that hangs costs lines and never stalls the node: when the queue is nearly full, those at INFO and below go
- * first. Callable from any thread.
+ * first, but for the audit trail. Callable from any thread.
  */
 final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CAPACITY = 8_192;
@@ -51,7 +52,9 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        boolean first = event.getLevel().isGreaterOrEqual(Level.WARN) || queue.remainingCapacity() > RESERVED;
+        boolean first = event.getLevel().isGreaterOrEqual(Level.WARN)
+                || queue.remainingCapacity() > RESERVED
+                || Audit.LOGGER.equals(event.getLoggerName());
         if (first) {
             event.prepareForDeferredProcessing();
             queue.offer(event);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import io.kvorum.access.Audit;
 import io.kvorum.config.LogConfig;
 import io.kvorum.config.LogFormat;
 import java.io.BufferedOutputStream;
@@ -30,6 +31,13 @@ final class Logging {
         Level level = Level.toLevel(config.level().name());
         context.getLogger("io.kvorum").setLevel(level);
         context.getLogger("kvorum").setLevel(level);
+    }
+
+    /** Has the audit trail written whatever the level is. */
+    static void keepAuditTrail() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory())
+                .getLogger(Audit.LOGGER)
+                .setLevel(Level.INFO);
     }
 
     /** Writes out what is queued; nothing can be logged after it. */

@@ -6,10 +6,12 @@ import io.kvorum.failure.FailureCode.Exit;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -35,7 +37,7 @@ final class StatusCommand extends ClientCommand {
     @Override
     void execute() {
         JsonObject status = ask();
-        console().println(output.json() ? status.encodePrettily() : table(status) + voting(status));
+        console().println(output.json() ? status.encodePrettily() : table(status) + voting(status) + accounts(status));
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */
@@ -52,6 +54,25 @@ final class StatusCommand extends ClientCommand {
         byReason.forEach((reason, ids) ->
                 lines.append("%n%nConditional writes wait at %s. %s".formatted(String.join(", ", ids), reason)));
         return lines.toString();
+    }
+
+    /** A line below the table when the members that answered do not all have the same accounts. */
+    private static String accounts(JsonObject status) {
+        Map<String, List<String>> byDigest = new LinkedHashMap<>();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            if (node.getValue("epoch") != null) {
+                byDigest.computeIfAbsent(node.getString("accounts", "none"), first -> new ArrayList<>())
+                        .add(node.getString("id"));
+            }
+        }
+        String groups = byDigest.entrySet().stream()
+                .map(group -> group.getKey() + " at " + String.join(", ", group.getValue()))
+                .collect(Collectors.joining("; "));
+        return byDigest.size() < 2
+                ? ""
+                : "%n%nThe accounts differ: %s. Give all nodes the same access.accountsFile and jwt settings."
+                        .formatted(groups);
     }
 
     private JsonObject ask() {

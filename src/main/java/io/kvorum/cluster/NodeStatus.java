@@ -14,6 +14,7 @@ package io.kvorum.cluster;
  * @param memoryUsedBytes memory that its records take
  * @param memoryLimitBytes memory that its records may take
  * @param voting how it stands with conditional writes
+ * @param accounts the same on nodes that have the same accounts; null on one that has none
  */
 public record NodeStatus(
         String state,
@@ -25,11 +26,38 @@ public record NodeStatus(
         Long diskFreeBytes,
         Long memoryUsedBytes,
         Long memoryLimitBytes,
-        VotingStatus voting) {
+        VotingStatus voting,
+        String accounts) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */
     public static final String RECEIVING = "receiving";
     /** It does not take part yet, or does not know yet whether it holds all that it should. */
     public static final String STARTING = "starting";
+
+    /** Of a node without accounts. */
+    public NodeStatus(
+            String state,
+            String version,
+            Long level,
+            long epoch,
+            Long keys,
+            Long diskUsedBytes,
+            Long diskFreeBytes,
+            Long memoryUsedBytes,
+            Long memoryLimitBytes,
+            VotingStatus voting) {
+        this(
+                state,
+                version,
+                level,
+                epoch,
+                keys,
+                diskUsedBytes,
+                diskFreeBytes,
+                memoryUsedBytes,
+                memoryLimitBytes,
+                voting,
+                null);
+    }
 }

@@ -9,24 +9,60 @@ package io.kvorum.config;
  * @param refuseOpen default false, true or false; whether the node refuses to listen beyond loopback with the door open
  * @param bus default true, true or false; whether the event bus has the addresses for applications
  */
-public record AccessConfig(String accountsFile, String clusterSecretFile, boolean required, boolean refuseOpen, boolean bus) {
-/** What to tell the operator of a node that lets everybody in. */
-public static final String HOW_TO_CLOSE = "Two commands end that: `kvorum token create admin --all --file accounts.json`, then"
-+ " `kvorum server --set access.accountsFile=accounts.json` with your other flags.";
+public record AccessConfig(
+        String accountsFile, String clusterSecretFile, boolean required, boolean refuseOpen, boolean bus) {
+    /** What to tell the operator of a node that lets everybody in. */
+    public static final String HOW_TO_CLOSE =
+            "Two commands end that: `kvorum token create admin --all --file accounts.json`, then"
+                    + " `kvorum server --set access.accountsFile=accounts.json` with your other flags.";
 
-static final ConfigField<String> ACCOUNTS_FILE = FileType.field("access.accountsFile", "The accounts, as kvorum token writes them. A changed file holds within two seconds.");
-static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field("access.clusterSecretFile", "A secret of at least 32 characters, the same on all members, by which they know each other without "
-+ "TLS. Further lines are secrets that are still taken.");
-static final ConfigField<Boolean> REQUIRED = ConfigField.of("access.required", new BooleanType(), true, "Whether requests without an account are refused once there is one, and calls of nodes without the "
-+ "secret of the cluster. False is the first half of the change-over.");
-static final ConfigField<Boolean> REFUSE_OPEN = ConfigField.of("access.refuseOpen", new BooleanType(), false, "Whether the node refuses to start when it would listen beyond loopback and let in requests without "
-+ "an account.");
-static final ConfigField<Boolean> BUS = ConfigField.of("access.bus", new BooleanType(), true, "Whether an embedded node serves its addresses on the event bus, where nobody is asked for an "
-+ "account. Turn it off when the bus is clustered or bridged.");
+    static final ConfigField<String> ACCOUNTS_FILE = FileType.field(
+            "access.accountsFile",
+            "The accounts, as kvorum token writes them. A changed file holds within two seconds.");
+    static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
+            "access.clusterSecretFile",
+            "A secret of at least 32 characters, the same on all members, by which they know each other without "
+                    + "TLS. Further lines are secrets that are still taken.");
+    static final ConfigField<Boolean> REQUIRED = ConfigField.of(
+            "access.required",
+            new BooleanType(),
+            true,
+            "Whether requests without an account are refused once there is one, and calls of nodes without the "
+                    + "secret of the cluster. False is the first half of the change-over.");
+    static final ConfigField<Boolean> REFUSE_OPEN = ConfigField.of(
+            "access.refuseOpen",
+            new BooleanType(),
+            false,
+            "Whether the node refuses to start when it would listen beyond loopback and let in requests without "
+                    + "an account.");
+    static final ConfigField<Boolean> BUS = ConfigField.of(
+            "access.bus",
+            new BooleanType(),
+            true,
+            "Whether an embedded node serves its addresses on the event bus, where nobody is asked for an "
+                    + "account. Turn it off when the bus is clustered or bridged.");
 
-static final AccessConfig DEFAULT = new AccessConfig(ACCOUNTS_FILE.defaultValue(), CLUSTER_SECRET_FILE.defaultValue(), REQUIRED.defaultValue(), REFUSE_OPEN.defaultValue(), BUS.defaultValue());
+    static final AccessConfig DEFAULT = new AccessConfig(
+            ACCOUNTS_FILE.defaultValue(),
+            CLUSTER_SECRET_FILE.defaultValue(),
+            REQUIRED.defaultValue(),
+            REFUSE_OPEN.defaultValue(),
+            BUS.defaultValue());
 
-static AccessConfig from(Settings settings) { return new AccessConfig(settings.get(ACCOUNTS_FILE), settings.get(CLUSTER_SECRET_FILE), settings.get(REQUIRED), settings.get(REFUSE_OPEN), settings.get(BUS)); }
+    static AccessConfig from(Settings settings) {
+        return new AccessConfig(
+                settings.get(ACCOUNTS_FILE),
+                settings.get(CLUSTER_SECRET_FILE),
+                settings.get(REQUIRED),
+                settings.get(REFUSE_OPEN),
+                settings.get(BUS));
+    }
 
-void into(Settings settings) { settings.put(ACCOUNTS_FILE, accountsFile).put(CLUSTER_SECRET_FILE, clusterSecretFile).put(REQUIRED, required).put(REFUSE_OPEN, refuseOpen).put(BUS, bus); }
+    void into(Settings settings) {
+        settings.put(ACCOUNTS_FILE, accountsFile)
+                .put(CLUSTER_SECRET_FILE, clusterSecretFile)
+                .put(REQUIRED, required)
+                .put(REFUSE_OPEN, refuseOpen)
+                .put(BUS, bus);
+    }
 }

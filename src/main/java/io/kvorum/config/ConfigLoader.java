@@ -1,7 +1,5 @@
 package io.kvorum.config;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Layers defaults, a JSON file, the environment and flags, each overriding the ones before, and reports every error of
@@ -25,8 +25,10 @@ public final class ConfigLoader {
     static final String ENV_PREFIX = "KVORUM_";
 
     /** Variables of the command line, which are no settings of a node. */
-    private static final Set<String> FOREIGN_VARIABLES =
-            Stream.of("SERVER", "CONF", "LOCK_TOKEN", "TOKEN", "TOKEN_FILE", "CACERT", "CERT", "KEY").map(name -> ENV_PREFIX + name).collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> FOREIGN_VARIABLES = Stream.of(
+                    "SERVER", "CONF", "LOCK_TOKEN", "TOKEN", "TOKEN_FILE", "CACERT", "CERT", "KEY")
+            .map(name -> ENV_PREFIX + name)
+            .collect(Collectors.toUnmodifiableSet());
 
     private static final String SCHEMA_KEY = "$schema";
     private static final String CODE = "code";

@@ -1,8 +1,8 @@
 package io.kvorum.config;
 
-import java.util.Objects;
 import io.kvorum.cluster.Member;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /** The rules that hold between settings; what holds for one alone stands in its type. */
@@ -39,8 +39,11 @@ final class ConfigRules {
                     ConfigRules::canBeCalled,
                     List.of(HttpConfig.ADVERTISED, HttpConfig.HOST, ClusterConfig.PEERS, ClusterConfig.JOIN)),
             new Rule(ConfigRules::listensToOthers, List.of(HttpConfig.PORT, ClusterConfig.PEERS, ClusterConfig.JOIN)),
-neededWith(TlsConfig.CERTIFICATE_FILE, TlsConfig.MODE), neededWith(TlsConfig.KEY_FILE, TlsConfig.MODE),
-neededWith(JwtConfig.ISSUER, JwtConfig.KEYS_FILE), neededWith(JwtConfig.AUDIENCE, JwtConfig.KEYS_FILE), neededWith(JwtConfig.KEYS_FILE, JwtConfig.ISSUER));
+            neededWith(TlsConfig.CERTIFICATE_FILE, TlsConfig.MODE),
+            neededWith(TlsConfig.KEY_FILE, TlsConfig.MODE),
+            neededWith(JwtConfig.ISSUER, JwtConfig.KEYS_FILE),
+            neededWith(JwtConfig.AUDIENCE, JwtConfig.KEYS_FILE),
+            neededWith(JwtConfig.KEYS_FILE, JwtConfig.ISSUER));
 
     private ConfigRules() {}
 
@@ -97,14 +100,19 @@ neededWith(JwtConfig.ISSUER, JwtConfig.KEYS_FILE), neededWith(JwtConfig.AUDIENCE
     }
 
     /** The one must be set once the other is not as by default. */
-private static Rule neededWith(ConfigField<String> field, ConfigField<?> other) {
-return new Rule((settings, errors) -> {
-if (settings.get(field) == null && !Objects.equals(settings.get(other), other.defaultValue())) {
-String expected = field.range() + ", because " + other + " is set" + by(settings, other);
-errors.add(new ConfigError(field.path(), settings.source(field, field.path()), "nothing", expected)); }
-}, List.of(field, other)); }
+    private static Rule neededWith(ConfigField<String> field, ConfigField<?> other) {
+        return new Rule(
+                (settings, errors) -> {
+                    if (settings.get(field) == null && !Objects.equals(settings.get(other), other.defaultValue())) {
+                        String expected = field.range() + ", because " + other + " is set" + by(settings, other);
+                        errors.add(new ConfigError(
+                                field.path(), settings.source(field, field.path()), "nothing", expected));
+                    }
+                },
+                List.of(field, other));
+    }
 
-private static String by(Settings settings, ConfigField<?> field) {
+    private static String by(Settings settings, ConfigField<?> field) {
         return " (" + settings.source(field, field.path()) + ")";
     }
 

@@ -14,35 +14,37 @@ final class ConfigWarnings {
     static List<String> of(KvorumConfig config) {
         List<String> warnings = new ArrayList<>();
         access(config, warnings);
-network(config.http(), config.cluster(), warnings);
+        network(config.http(), config.cluster(), warnings);
         quorum(config.quorum(), config.cluster(), warnings);
         durability(config.wal(), warnings);
         return List.copyOf(warnings);
     }
 
     private static void access(KvorumConfig config, List<String> warnings) {
-HttpConfig http = config.http();
-if (http.listensBeyondLoopback() && !config.namesAccounts()) {
-warnings.add("http.host is " + http.host() + ": there is no authentication, so whoever reaches port " + http.port()
-+ " can read and change everything. " + AccessConfig.HOW_TO_CLOSE);
-} else if (http.listensBeyondLoopback() && !config.tls().isOn()) {
-warnings.add("tls.mode is off and http.host is " + http.host() + ": whoever can listen on the network learns tokens"
-+ " and values. Set tls.mode, tls.certificateFile and tls.keyFile.");
-}
-if (!config.access().required()) {
-warnings.add("access.required is false: requests that prove nothing can still read and change everything."
-+ " Remove the setting when kvorum_access_anonymous_total no longer grows.");
-}
-if (!config.tls().isOn() && config.tls().certificateFile() != null) {
-warnings.add("tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set it to optional or required.");
-}
-}
+        HttpConfig http = config.http();
+        if (http.listensBeyondLoopback() && !config.namesAccounts()) {
+            warnings.add("http.host is " + http.host() + ": there is no authentication, so whoever reaches port "
+                    + http.port() + " can read and change everything. " + AccessConfig.HOW_TO_CLOSE);
+        } else if (http.listensBeyondLoopback() && !config.tls().isOn()) {
+            warnings.add("tls.mode is off and http.host is " + http.host()
+                    + ": whoever can listen on the network learns tokens"
+                    + " and values. Set tls.mode, tls.certificateFile and tls.keyFile.");
+        }
+        if (!config.access().required()) {
+            warnings.add("access.required is false: requests that prove nothing can still read and change everything."
+                    + " Remove the setting when kvorum_access_anonymous_total no longer grows.");
+        }
+        if (!config.tls().isOn() && config.tls().certificateFile() != null) {
+            warnings.add(
+                    "tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set it to optional or required.");
+        }
+    }
 
-private static void network(HttpConfig http, ClusterConfig cluster, List<String> warnings) {
+    private static void network(HttpConfig http, ClusterConfig cluster, List<String> warnings) {
         if (!http.listens()) {
             return;
         }
-        
+
         if (Address.isWildcard(http.host()) && http.advertised() == null) {
             warnings.add("http.host is " + http.host() + " and http.advertised is not set: a node that joins this one"
                     + " could not call it back. Set http.advertised to a host:port that others reach.");

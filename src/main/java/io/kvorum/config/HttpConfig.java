@@ -16,7 +16,14 @@ import java.util.Objects;
  * @param hosts default [], at most 100, each a host name without a port; empty for any
  * @param origins default [], at most 100, each an origin like https://shop.example.com, without a path
  */
-public record HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport, List<String> hosts, List<String> origins) {
+public record HttpConfig(
+        String host,
+        int port,
+        String advertised,
+        long idleTimeoutMs,
+        SocketTransport transport,
+        List<String> hosts,
+        List<String> origins) {
     /** The port of a node that serves no HTTP. */
     public static final int NO_PORT = -1;
 
@@ -66,24 +73,36 @@ public record HttpConfig(String host, int port, String advertised, long idleTime
             "How the node speaks to the kernel about sockets, and with io_uring about its log: auto takes io_uring where the"
                     + " kernel lets it, else epoll, else what the JDK has. An embedding application decides for itself.");
 
-    static final ConfigField<List<String>> HOSTS = ConfigField.of("http.hosts",
-new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")), List.of(),
-"The names under which the node answers, against DNS rebinding; empty is any. IP addresses, localhost"
-+ " and the host of http.advertised always do.");
-static final ConfigField<List<String>> ORIGINS = ConfigField.of("http.origins",
-new TextsType(new TextType("an origin like https://shop.example.com, without a path", "^[A-Za-z][A-Za-z0-9+.-]*://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$")), List.of(),
-"The foreign web pages that may call the API (CORS).");
+    static final ConfigField<List<String>> HOSTS = ConfigField.of(
+            "http.hosts",
+            new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
+            List.of(),
+            "The names under which the node answers, against DNS rebinding; empty is any. IP addresses, localhost"
+                    + " and the host of http.advertised always do.");
+    static final ConfigField<List<String>> ORIGINS = ConfigField.of(
+            "http.origins",
+            new TextsType(new TextType(
+                    "an origin like https://shop.example.com, without a path",
+                    "^[A-Za-z][A-Za-z0-9+.-]*://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$")),
+            List.of(),
+            "The foreign web pages that may call the API (CORS).");
 
-public HttpConfig {
+    public HttpConfig {
         Objects.requireNonNull(host, "host");
-        Objects.requireNonNull(transport, "transport"); hosts = List.copyOf(hosts); origins = List.copyOf(origins); }
+        Objects.requireNonNull(transport, "transport");
+        hosts = List.copyOf(hosts);
+        origins = List.copyOf(origins);
+    }
 
-/** Under any name, and for no foreign page. */
-public HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport) {
-this(host, port, advertised, idleTimeoutMs, transport, List.of(), List.of()); }
+    /** Under any name, and for no foreign page. */
+    public HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport) {
+        this(host, port, advertised, idleTimeoutMs, transport, List.of(), List.of());
+    }
 
-/** Whether other machines may reach the node. */
-public boolean listensBeyondLoopback() { return listens() && !Address.isLoopback(host); }
+    /** Whether other machines may reach the node. */
+    public boolean listensBeyondLoopback() {
+        return listens() && !Address.isLoopback(host);
+    }
 
     /**
      * The address to tell others, {@code host:port}.
@@ -132,7 +151,9 @@ public boolean listensBeyondLoopback() { return listens() && !Address.isLoopback
                 settings.intOf(PORT),
                 settings.get(ADVERTISED),
                 settings.get(IDLE_TIMEOUT),
-                settings.get(TRANSPORT), settings.get(HOSTS), settings.get(ORIGINS));
+                settings.get(TRANSPORT),
+                settings.get(HOSTS),
+                settings.get(ORIGINS));
     }
 
     void into(Settings settings) {
@@ -140,6 +161,8 @@ public boolean listensBeyondLoopback() { return listens() && !Address.isLoopback
                 .put(PORT, port)
                 .put(ADVERTISED, advertised)
                 .put(IDLE_TIMEOUT, idleTimeoutMs)
-                .put(TRANSPORT, transport).put(HOSTS, hosts).put(ORIGINS, origins);
+                .put(TRANSPORT, transport)
+                .put(HOSTS, hosts)
+                .put(ORIGINS, origins);
     }
 }

@@ -11,20 +11,42 @@ import java.util.Objects;
  * @param rightsClaim default kvorum, 1 to 1024 characters
  */
 public record JwtConfig(String keysFile, String issuer, String audience, String rightsClaim) {
-private static final TextType TEXT = new TextType("1 to 1024 characters", "^[^\\x00-\\x1f]{1,1024}$");
+    private static final TextType TEXT = new TextType("1 to 1024 characters", "^[^\\x00-\\x1f]{1,1024}$");
 
-static final ConfigField<String> KEYS_FILE = FileType.field("jwt.keysFile", "The public keys of the identity provider: its JWKS, or keys or certificates in PEM. A changed file "
-+ "holds within two seconds.");
-static final ConfigField<String> ISSUER = ConfigField.of("jwt.issuer", new OptionalType<>(TEXT), null, "What the claim iss must say. Needed with jwt.keysFile.");
-static final ConfigField<String> AUDIENCE = ConfigField.of("jwt.audience", new OptionalType<>(TEXT), null, "What the claim aud must hold, so that a token for another service does not do. Needed with "
-+ "jwt.keysFile.");
-static final ConfigField<String> RIGHTS_CLAIM = ConfigField.of("jwt.rightsClaim", TEXT, "kvorum", "The claim that lists the rights, such as read:shop/ and monitor. Dots lead into nested objects.");
+    static final ConfigField<String> KEYS_FILE = FileType.field(
+            "jwt.keysFile",
+            "The public keys of the identity provider: its JWKS, or keys or certificates in PEM. A changed file "
+                    + "holds within two seconds.");
+    static final ConfigField<String> ISSUER = ConfigField.of(
+            "jwt.issuer", new OptionalType<>(TEXT), null, "What the claim iss must say. Needed with jwt.keysFile.");
+    static final ConfigField<String> AUDIENCE = ConfigField.of(
+            "jwt.audience",
+            new OptionalType<>(TEXT),
+            null,
+            "What the claim aud must hold, so that a token for another service does not do. Needed with "
+                    + "jwt.keysFile.");
+    static final ConfigField<String> RIGHTS_CLAIM = ConfigField.of(
+            "jwt.rightsClaim",
+            TEXT,
+            "kvorum",
+            "The claim that lists the rights, such as read:shop/ and monitor. Dots lead into nested objects.");
 
-static final JwtConfig DEFAULT = new JwtConfig(KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());
+    static final JwtConfig DEFAULT = new JwtConfig(
+            KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());
 
-public JwtConfig { Objects.requireNonNull(rightsClaim, "rightsClaim"); }
+    public JwtConfig {
+        Objects.requireNonNull(rightsClaim, "rightsClaim");
+    }
 
-static JwtConfig from(Settings settings) { return new JwtConfig(settings.get(KEYS_FILE), settings.get(ISSUER), settings.get(AUDIENCE), settings.get(RIGHTS_CLAIM)); }
+    static JwtConfig from(Settings settings) {
+        return new JwtConfig(
+                settings.get(KEYS_FILE), settings.get(ISSUER), settings.get(AUDIENCE), settings.get(RIGHTS_CLAIM));
+    }
 
-void into(Settings settings) { settings.put(KEYS_FILE, keysFile).put(ISSUER, issuer).put(AUDIENCE, audience).put(RIGHTS_CLAIM, rightsClaim); }
+    void into(Settings settings) {
+        settings.put(KEYS_FILE, keysFile)
+                .put(ISSUER, issuer)
+                .put(AUDIENCE, audience)
+                .put(RIGHTS_CLAIM, rightsClaim);
+    }
 }

@@ -40,7 +40,10 @@ public record KvorumConfig(
         TombstonesConfig tombstones,
         ClockConfig clock,
         LimitsConfig limits,
-        LogConfig log, TlsConfig tls, AccessConfig access, JwtConfig jwt) {
+        LogConfig log,
+        TlsConfig tls,
+        AccessConfig access,
+        JwtConfig jwt) {
     static final ConfigField<ConflictPolicy> CONFLICTS = ConfigField.of(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
@@ -60,8 +63,22 @@ public record KvorumConfig(
     public KvorumConfig {
         Objects.requireNonNull(conflicts, "conflicts");
         Objects.requireNonNull(repair, "repair");
-        Settings settings =
-                settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, tls, access, jwt);
+        Settings settings = settings(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt);
         List<ConfigError> errors = new ArrayList<>();
         ConfigRules.checkValues(settings, errors);
         ConfigRules.checkTogether(settings, errors);
@@ -72,10 +89,38 @@ public record KvorumConfig(
     }
 
     /** Without TLS and without accounts. */
-public KvorumConfig(NodeConfig node, HttpConfig http, ClusterConfig cluster, QuorumConfig quorum, ConflictPolicy conflicts, RepairMode repair, WalConfig wal, SnapshotConfig snapshot, TombstonesConfig tombstones, ClockConfig clock, LimitsConfig limits, LogConfig log) {
-this(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, TlsConfig.DEFAULT, AccessConfig.DEFAULT, JwtConfig.DEFAULT); }
+    public KvorumConfig(
+            NodeConfig node,
+            HttpConfig http,
+            ClusterConfig cluster,
+            QuorumConfig quorum,
+            ConflictPolicy conflicts,
+            RepairMode repair,
+            WalConfig wal,
+            SnapshotConfig snapshot,
+            TombstonesConfig tombstones,
+            ClockConfig clock,
+            LimitsConfig limits,
+            LogConfig log) {
+        this(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                TlsConfig.DEFAULT,
+                AccessConfig.DEFAULT,
+                JwtConfig.DEFAULT);
+    }
 
-/** A single durable node on 127.0.0.1:8080 with its data in ./data. */
+    /** A single durable node on 127.0.0.1:8080 with its data in ./data. */
     public static KvorumConfig defaults() {
         return ConfigLoader.fromJson(new JsonObject());
     }
@@ -92,9 +137,16 @@ this(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, 
     }
 
     /** Whether a file of accounts or an identity provider is named. */
-public boolean namesAccounts() { return access.accountsFile() != null || jwt.keysFile() != null; }
+    public boolean namesAccounts() {
+        return access.accountsFile() != null || jwt.keysFile() != null;
+    }
 
-/** How the node finds the replicas of a key; the same on every member. */
+    /** Whether it has any of TLS, accounts and a secret of the cluster. */
+    public boolean isGuarded() {
+        return tls.isOn() || namesAccounts() || access.clusterSecretFile() != null;
+    }
+
+    /** How the node finds the replicas of a key; the same on every member. */
     public Placement placement() {
         return new Placement(quorum.n(), cluster.vnodes());
     }
@@ -129,7 +181,22 @@ public boolean namesAccounts() { return access.accountsFile() != null || jwt.key
 
     /** A copy of all values, for rules and layers. */
     Settings settings() {
-        return settings(node, http, cluster, quorum, conflicts, repair, wal, snapshot, tombstones, clock, limits, log, tls, access, jwt);
+        return settings(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt);
     }
 
     private static Settings settings(
@@ -144,7 +211,10 @@ public boolean namesAccounts() { return access.accountsFile() != null || jwt.key
             TombstonesConfig tombstones,
             ClockConfig clock,
             LimitsConfig limits,
-            LogConfig log, TlsConfig tls, AccessConfig access, JwtConfig jwt) {
+            LogConfig log,
+            TlsConfig tls,
+            AccessConfig access,
+            JwtConfig jwt) {
         Settings settings = new Settings();
         node.into(settings);
         http.into(settings);
@@ -156,7 +226,10 @@ public boolean namesAccounts() { return access.accountsFile() != null || jwt.key
         tombstones.into(settings);
         clock.into(settings);
         limits.into(settings);
-        log.into(settings); tls.into(settings); access.into(settings); jwt.into(settings);
+        log.into(settings);
+        tls.into(settings);
+        access.into(settings);
+        jwt.into(settings);
         return settings;
     }
 
@@ -176,6 +249,9 @@ public boolean namesAccounts() { return access.accountsFile() != null || jwt.key
                 TombstonesConfig.from(settings),
                 ClockConfig.from(settings),
                 LimitsConfig.from(settings),
-                LogConfig.from(settings), TlsConfig.from(settings), AccessConfig.from(settings), JwtConfig.from(settings));
+                LogConfig.from(settings),
+                TlsConfig.from(settings),
+                AccessConfig.from(settings),
+                JwtConfig.from(settings));
     }
 }

@@ -11,34 +11,73 @@ import java.util.stream.Stream;
 
 /** Several strings of one kind: an array in the file, elsewhere with commas between them. */
 final class TextsType extends ConfigType<List<String>> {
-private static final int MOST = 100;
+    private static final int MOST = 100;
 
-private final TextType item;
+    private final TextType item;
 
-TextsType(TextType item) { this.item = item; }
+    TextsType(TextType item) {
+        this.item = item;
+    }
 
-@Override List<String> fromJson(JsonNode json, Complaint complaint) {
- if (!json.isArray() || !items(json).allMatch(JsonNode::isTextual)) { complaint.add("", show(json), expected()); return List.of(); }
- return items(json).map(JsonNode::textValue).toList(); }
+    @Override
+    List<String> fromJson(JsonNode json, Complaint complaint) {
+        if (!json.isArray() || !items(json).allMatch(JsonNode::isTextual)) {
+            complaint.add("", show(json), expected());
+            return List.of();
+        }
+        return items(json).map(JsonNode::textValue).toList();
+    }
 
-private static Stream<JsonNode> items(JsonNode array) { return IntStream.range(0, array.size()).mapToObj(array::get); }
+    private static Stream<JsonNode> items(JsonNode array) {
+        return IntStream.range(0, array.size()).mapToObj(array::get);
+    }
 
-@Override List<String> fromText(String text, Complaint complaint) {
- return Arrays.stream(text.split(",", -1)).map(String::strip).filter(one -> !one.isEmpty()).toList(); }
+    @Override
+    List<String> fromText(String text, Complaint complaint) {
+        return Arrays.stream(text.split(",", -1))
+                .map(String::strip)
+                .filter(one -> !one.isEmpty())
+                .toList();
+    }
 
-@Override boolean canBeEmpty() { return true; }
+    @Override
+    boolean canBeEmpty() {
+        return true;
+    }
 
-@Override void check(List<String> value, Complaint complaint) {
- if (value.size() > MOST) { complaint.add("", value.size() + " strings", expected()); return; }
- for (int i = 0; i < value.size(); i++) { item.accepts(value.get(i), "[" + i + "]", complaint); } }
+    @Override
+    void check(List<String> value, Complaint complaint) {
+        if (value.size() > MOST) {
+            complaint.add("", value.size() + " strings", expected());
+            return;
+        }
+        for (int i = 0; i < value.size(); i++) {
+            item.accepts(value.get(i), "[" + i + "]", complaint);
+        }
+    }
 
-@Override Object toJson(List<String> value) { return new JsonArray(new ArrayList<>(value)); }
+    @Override
+    Object toJson(List<String> value) {
+        return new JsonArray(new ArrayList<>(value));
+    }
 
-@Override String name() { return "array of strings"; }
+    @Override
+    String name() {
+        return "array of strings";
+    }
 
-@Override String range() { return "at most " + MOST + ", each " + item.range(); }
+    @Override
+    String range() {
+        return "at most " + MOST + ", each " + item.range();
+    }
 
-@Override String expected() { return "an array of strings: " + range(); }
+    @Override
+    String expected() {
+        return "an array of strings: " + range();
+    }
 
-@Override JsonObject schema() { return new JsonObject().put("type", "array").put("maxItems", MOST).put("items", item.schema()); }
+    @Override
+    JsonObject schema() {
+        return new JsonObject().put("type", "array").put("maxItems", MOST).put("items", item.schema());
+    }
 }

@@ -11,23 +11,57 @@ import java.util.Objects;
  * @param authoritiesFile default none, the path of a file; the cluster's own authorities
  * @param clientAuthoritiesFile default none, the path of a file; further authorities, which vouch for clients only
  */
-public record TlsConfig(TlsMode mode, String certificateFile, String keyFile, String authoritiesFile, String clientAuthoritiesFile) {
-static final ConfigField<TlsMode> MODE = ConfigField.of("tls.mode", new ChoiceType<>(TlsMode.class), TlsMode.OFF, "Whether http.port speaks TLS. With optional it takes both, which is the first half of the "
-+ "change-over.");
-static final ConfigField<String> CERTIFICATE_FILE = FileType.field("tls.certificateFile", "The node's certificate in PEM, followed by its chain. A changed file is used for new connections.");
-static final ConfigField<String> KEY_FILE = FileType.field("tls.keyFile", "The private key of that certificate in PEM, without a passphrase.");
-static final ConfigField<String> AUTHORITIES_FILE = FileType.field("tls.authoritiesFile", "The certificates of the cluster's own authorities in PEM. Nodes know each other by what these have "
-+ "signed.");
-static final ConfigField<String> CLIENT_AUTHORITIES_FILE = FileType.field("tls.clientAuthoritiesFile", "Further authorities in PEM. What they have signed can be an account, but never a node.");
+public record TlsConfig(
+        TlsMode mode, String certificateFile, String keyFile, String authoritiesFile, String clientAuthoritiesFile) {
+    static final ConfigField<TlsMode> MODE = ConfigField.of(
+            "tls.mode",
+            new ChoiceType<>(TlsMode.class),
+            TlsMode.OFF,
+            "Whether http.port speaks TLS. With optional it takes both, which is the first half of the "
+                    + "change-over.");
+    static final ConfigField<String> CERTIFICATE_FILE = FileType.field(
+            "tls.certificateFile",
+            "The node's certificate in PEM, followed by its chain. A changed file is used for new connections.");
+    static final ConfigField<String> KEY_FILE =
+            FileType.field("tls.keyFile", "The private key of that certificate in PEM, without a passphrase.");
+    static final ConfigField<String> AUTHORITIES_FILE = FileType.field(
+            "tls.authoritiesFile",
+            "The certificates of the cluster's own authorities in PEM. Nodes know each other by what these have "
+                    + "signed.");
+    static final ConfigField<String> CLIENT_AUTHORITIES_FILE = FileType.field(
+            "tls.clientAuthoritiesFile",
+            "Further authorities in PEM. What they have signed can be an account, but never a node.");
 
-static final TlsConfig DEFAULT = new TlsConfig(MODE.defaultValue(), CERTIFICATE_FILE.defaultValue(), KEY_FILE.defaultValue(), AUTHORITIES_FILE.defaultValue(), CLIENT_AUTHORITIES_FILE.defaultValue());
+    static final TlsConfig DEFAULT = new TlsConfig(
+            MODE.defaultValue(),
+            CERTIFICATE_FILE.defaultValue(),
+            KEY_FILE.defaultValue(),
+            AUTHORITIES_FILE.defaultValue(),
+            CLIENT_AUTHORITIES_FILE.defaultValue());
 
-public TlsConfig { Objects.requireNonNull(mode, "mode"); }
+    public TlsConfig {
+        Objects.requireNonNull(mode, "mode");
+    }
 
-/** Whether the node speaks TLS at all. */
-public boolean isOn() { return mode != TlsMode.OFF; }
+    /** Whether the node speaks TLS at all. */
+    public boolean isOn() {
+        return mode != TlsMode.OFF;
+    }
 
-static TlsConfig from(Settings settings) { return new TlsConfig(settings.get(MODE), settings.get(CERTIFICATE_FILE), settings.get(KEY_FILE), settings.get(AUTHORITIES_FILE), settings.get(CLIENT_AUTHORITIES_FILE)); }
+    static TlsConfig from(Settings settings) {
+        return new TlsConfig(
+                settings.get(MODE),
+                settings.get(CERTIFICATE_FILE),
+                settings.get(KEY_FILE),
+                settings.get(AUTHORITIES_FILE),
+                settings.get(CLIENT_AUTHORITIES_FILE));
+    }
 
-void into(Settings settings) { settings.put(MODE, mode).put(CERTIFICATE_FILE, certificateFile).put(KEY_FILE, keyFile).put(AUTHORITIES_FILE, authoritiesFile).put(CLIENT_AUTHORITIES_FILE, clientAuthoritiesFile); }
+    void into(Settings settings) {
+        settings.put(MODE, mode)
+                .put(CERTIFICATE_FILE, certificateFile)
+                .put(KEY_FILE, keyFile)
+                .put(AUTHORITIES_FILE, authoritiesFile)
+                .put(CLIENT_AUTHORITIES_FILE, clientAuthoritiesFile);
+    }
 }

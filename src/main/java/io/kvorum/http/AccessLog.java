@@ -61,6 +61,9 @@ final class AccessLog {
     private String line(Exchange exchange, int status, long nanos) {
         String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
                 + exchange.requestId() + " from=" + exchange.remote();
+        if (exchange.caller().isAccount()) {
+            line += " by=" + inQuotes(exchange.caller().toString());
+        }
         if (keys.covers(status) && exchange.pattern().endsWith(ApiRouter.KEY)) {
             line += " key=" + quoted(exchange.rawKey());
         }
@@ -75,7 +78,10 @@ final class AccessLog {
 
     /** The key as its text, told apart from every other one: what could end the quotes or the line is escaped as in JSON. */
     static String quoted(String rawKey) {
-        String key = text(rawKey);
+        return inQuotes(text(rawKey));
+    }
+
+    private static String inQuotes(String key) {
         StringBuilder quoted = new StringBuilder("\"");
         int end = Math.min(key.length(), MAX_KEY);
         for (int i = 0; i < end; i++) {

@@ -2,8 +2,8 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.Need;
 import io.kvorum.http.server.Audience;
-import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.util.LinkedHashMap;
@@ -14,7 +14,7 @@ final class ApiPath {
     private final String pattern;
     private final Audience audience;
     private final PathMeters meters;
-    private final Map<HttpMethod, ApiHandler> handlers = new LinkedHashMap<>();
+    private final Map<HttpMethod, Route> routes = new LinkedHashMap<>();
 
     /** @param pattern as it stands in metrics and the log, for example {@code /kv/:key} */
     ApiPath(String pattern, Audience audience, PathMeters meters) {
@@ -23,54 +23,33 @@ final class ApiPath {
         this.meters = meters;
     }
 
+    /** One method of the path: who may use it, and what it does. */
+    record Route(Need need, ApiHandler handler) {}
+
     /** Also answers HEAD, without the body. */
-    ApiPath get(ApiHandler handler) {
-        handlers.put(HttpMethod.GET, handler);
-        handlers.put(HttpMethod.HEAD, handler);
-        return this;
+    ApiPath get(Need need, ApiHandler handler) {
+        return on(HttpMethod.GET, need, handler);
     }
 
-    ApiPath put(ApiHandler handler) {
-        handlers.put(HttpMethod.PUT, handler);
-        return this;
+    ApiPath put(Need need, ApiHandler handler) {
+        return on(HttpMethod.PUT, need, handler);
     }
 
-    ApiPath post(ApiHandler handler) {
-        handlers.put(HttpMethod.POST, exchange -> {
-            requireNoPage(exchange);
-            return handler.handle(exchange);
-        });
-        return this;
+    ApiPath post(Need need, ApiHandler handler) {
+        return on(HttpMethod.POST, need, handler);
     }
 
-    /** As {@link #get} or {@link #post}. */
-    ApiPath on(String method, ApiHandler handler) {
-        return method.equals("GET") ? get(handler) : post(handler);
+    ApiPath delete(Need need, ApiHandler handler) {
+        return on(HttpMethod.DELETE, need, handler);
     }
 
-    /**
-     * Any page that somebody looks at near the node may send it a POST: browsers ask beforehand (CORS) for PUT, PATCH and DELETE, and
-     * for a POST only when its headers are unusual. They add where the page is from to each.
-     */
-    private static void requireNoPage(Exchange exchange) {
-        String origin = exchange.header(HttpHeaders.ORIGIN);
-        if (origin != null) {
-            throw new KvorumException(
-                    FailureCode.FOREIGN_ORIGIN,
-                    exchange.method() + " " + exchange.pattern() + " is not for web pages, and the header Origin: "
-                            + origin
-                            + " says that one sent it; use the command line or a program that sends no Origin");
-        }
+    ApiPath patch(Need need, ApiHandler handler) {
+        return on(HttpMethod.PATCH, need, handler);
     }
 
-    ApiPath delete(ApiHandler handler) {
-        handlers.put(HttpMethod.DELETE, handler);
-        return this;
-    }
-
-    ApiPath patch(ApiHandler handler) {
-        handlers.put(HttpMethod.PATCH, handler);
-        return this;
+    ApiPath on(HttpMethod method, Need need, ApiHandler handler) {
+        routes.put(method, new Route(need, handler));
+        return method.equals(HttpMethod.GET) ? on(HttpMethod.HEAD, need, handler) : this;
     }
 
     String pattern() {
@@ -86,20 +65,23 @@ final class ApiPath {
     }
 
     boolean takes(HttpMethod method) {
-        return handlers.containsKey(method);
+        return routes.containsKey(method);
     }
 
-    /** Runs the handler of the request's method. */
-    Future<Answer> handle(Exchange exchange) {
-        ApiHandler handler = handlers.get(exchange.method());
-        if (handler == null) {
-            String allowed = String.join(
-                    ", ", handlers.keySet().stream().map(HttpMethod::name).toList());
-            exchange.putHeader(HttpHeaders.ALLOW, allowed);
+    /** As the header {@code Allow} lists them. */
+    String methods() {
+        return String.join(", ", routes.keySet().stream().map(HttpMethod::name).toList());
+    }
+
+    /** What the request's method does; throws {@link KvorumException} METHOD_NOT_ALLOWED when the path lacks it. */
+    Route route(Exchange exchange) {
+        Route route = routes.get(exchange.method());
+        if (route == null) {
+            exchange.putHeader(HttpHeaders.ALLOW, methods());
             throw new KvorumException(
                     FailureCode.METHOD_NOT_ALLOWED,
-                    exchange.method() + " is not supported by " + pattern + "; supported are " + allowed);
+                    exchange.method() + " is not supported by " + pattern + "; supported are " + methods());
         }
-        return handler.handle(exchange);
+        return route;
     }
 }

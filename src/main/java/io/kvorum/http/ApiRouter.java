@@ -4,11 +4,14 @@ import io.kvorum.bus.CoordinatorMessages.GetCluster;
 import io.kvorum.bus.StatusMessages.GetClusterStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.Need;
+import io.kvorum.http.guard.WebPages;
 import io.kvorum.http.server.Audience;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -25,8 +28,18 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     /** Where there is no key behind the slash, all keys are meant. */
     private static final String ALL = "/kv/";
 
+    /** The calls by which a node becomes known. They show no keys; all others are for members alone. */
+    private static final Map<PeerCall<?, ?>, Need> FIRST_CALLS = Map.of(
+            PeerCalls.TOPOLOGY,
+            Need.MEMBER_OR_NEWCOMER,
+            PeerCalls.PING,
+            Need.MEMBER_OR_NEWS,
+            PeerCalls.LEARN,
+            Need.MEMBER_OR_NEWS);
+
     private final Exchanges exchanges;
     private final Router router;
+    private final List<ApiPath> paths = new ArrayList<>();
     private final List<ApiPath> keyed = new ArrayList<>();
     private final ApiPath unknown;
     private final ApiPath all;
@@ -44,40 +57,50 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         this.router = Router.router(vertx);
         this.unknown = exchanges.path("(unknown)", Audience.PROBES);
 
-        this.all = path(Audience.DATA, "/kv").get(lists::list).post(batches::post);
+        this.all = path(Audience.DATA, "/kv").get(Need.READ, lists::list).post(Need.READ_OR_WRITE, batches::post);
         path(Audience.DATA, "/kv/:key")
-                .get(keys::get)
-                .put(keys::put)
-                .delete(keys::delete)
-                .patch(keys::patch);
+                .get(Need.READ, keys::get)
+                .put(Need.WRITE, keys::put)
+                .delete(Need.WRITE, keys::delete)
+                .patch(Need.WRITE, keys::patch);
 
-        path(Audience.NODES, "/internal/fetch/:key").get(internal::fetch);
+        path(Audience.NODES, "/internal/fetch/:key").get(Need.MEMBER_OR_READ, internal::fetch);
         Map<String, ApiPath> calls = new HashMap<>();
         for (PeerCall<?, ?> call : PeerCalls.all()) {
             calls.computeIfAbsent(call.route().path(), path -> path(Audience.NODES, path))
-                    .on(call.route().method(), internal.handler(call));
+                    .on(
+                            HttpMethod.valueOf(call.route().method()),
+                            FIRST_CALLS.getOrDefault(call, Need.MEMBER),
+                            internal.handler(call));
         }
 
-        path(Audience.CLUSTER, "/cluster/nodes").get(cluster.show(new GetCluster(), ClusterJson::nodes));
-        path(Audience.CLUSTER, "/cluster/status").get(cluster.show(new GetClusterStatus(), StatusJson::write));
-        path(Audience.CLUSTER, "/cluster/join").post(cluster::join);
-        path(Audience.CLUSTER, "/cluster/leave").post(cluster::leave);
-        path(Audience.CLUSTER, "/cluster/confirm").post(cluster::confirm);
-        path(Audience.CLUSTER, "/cluster/ring").get(cluster.show(new GetCluster(), ClusterJson::ring));
-        path(Audience.CLUSTER, "/cluster/owners/:key").get(cluster::owners);
+        path(Audience.CLUSTER, "/cluster/nodes").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::nodes));
+        path(Audience.CLUSTER, "/cluster/status")
+                .get(Need.MONITOR, cluster.show(new GetClusterStatus(), StatusJson::write));
+        path(Audience.CLUSTER, "/cluster/join").post(Need.ADMIN_OR_NEWCOMER, cluster::join);
+        path(Audience.CLUSTER, "/cluster/leave").post(Need.ADMIN, cluster::leave);
+        path(Audience.CLUSTER, "/cluster/confirm").post(Need.ADMIN, cluster::confirm);
+        path(Audience.CLUSTER, "/cluster/ring").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::ring));
+        path(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);
 
-        path(Audience.PROBES, "/health").get(health::health);
-        path(Audience.PROBES, "/health/live").get(health::live);
-        path(Audience.PROBES, "/health/ready").get(health::ready);
-        path(Audience.PROBES, "/metrics").get(health::metrics);
+        path(Audience.PROBES, "/health").get(Need.MONITOR, health::health);
+        path(Audience.PROBES, "/health/live").get(Need.NOTHING, health::live);
+        path(Audience.PROBES, "/health/ready").get(Need.NOTHING, health::ready);
+        path(Audience.PROBES, "/metrics").get(Need.MONITOR, health::metrics);
 
         router.route().last().handler(this::notFound);
         router.errorHandler(400, this::notFound);
         router.errorHandler(404, this::notFound);
     }
 
+    /** The whole table. */
+    List<ApiPath> paths() {
+        return List.copyOf(paths);
+    }
+
     private ApiPath path(Audience audience, String pattern) {
         ApiPath path = exchanges.path(pattern, audience);
+        paths.add(path);
         if (pattern.endsWith(KEY)) {
             keyed.add(path);
         } else {
@@ -103,7 +126,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
             return;
         }
         RequestTarget target = RequestTarget.of(request.uri());
-        if (target.path().equals(ALL) && all.takes(request.method())) {
+        if (target.path().equals(ALL) && (all.takes(request.method()) || WebPages.asksBeforehand(request))) {
             exchanges.run(all, request, target);
             return;
         }

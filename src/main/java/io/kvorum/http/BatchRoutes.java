@@ -2,6 +2,7 @@ package io.kvorum.http;
 
 import io.kvorum.bus.BatchItem;
 import io.kvorum.bus.KeyRequests;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -13,6 +14,7 @@ import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
@@ -38,11 +40,14 @@ final class BatchRoutes {
     private final ServerLoad load;
     private final Scheduler scheduler;
     private final Turnstile large;
+    private final ConflictPolicy conflicts;
     private final int maxBody;
     private final int maxLine;
 
     /** @param large lets large values pass, those of single requests too */
-    BatchRoutes(KeyRequests requests, LimitsConfig limits, ServerLoad load, Scheduler scheduler, Turnstile large) {
+    BatchRoutes(KeyRequests requests, KvorumConfig config, ServerLoad load, Scheduler scheduler, Turnstile large) {
+        LimitsConfig limits = config.limits();
+        this.conflicts = config.conflicts();
         this.requests = requests;
         this.load = load;
         this.scheduler = scheduler;
@@ -104,8 +109,12 @@ final class BatchRoutes {
     private BatchAnswer answer(
             Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, Form form) {
         accept.require(form.type);
+        KeyRequests allowed = requests.checkedBy((operation, key, options) -> exchange.checkAgain(caller -> {
+            caller.require(operation, key);
+            caller.requireSight(key, options, conflicts);
+        }));
         BatchAnswer answer = new BatchAnswer(
-                requests, others, exchange.requestId(), form.type, form == Form.ARRAY, load, scheduler, large);
+                allowed, others, exchange.requestId(), form.type, form == Form.ARRAY, load, scheduler, large);
         exchange.whenGone(answer::stop);
         return answer;
     }

@@ -1,5 +1,9 @@
 package io.kvorum.http;
 
+import io.kvorum.access.Audit;
+import io.kvorum.access.Caller;
+import io.kvorum.access.Rights;
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.Confirm;
 import io.kvorum.bus.CoordinatorMessages.GetCluster;
 import io.kvorum.bus.CoordinatorMessages.Join;
@@ -62,16 +66,25 @@ final class ClusterRoutes {
         gate.requireLevelOfNewcomer(exchange);
         return JsonBodies.read(exchange, JOIN)
                 .map(fields -> member(fields.text("id"), fields.text("address")))
-                .compose(member -> ask(new Join(member)))
+                .compose(member -> join(exchange, member))
                 .map(ClusterJson::nodes)
                 .map(Answer::json);
+    }
+
+    private Future<ClusterView> join(Exchange exchange, Member member) {
+        Caller caller = exchange.caller();
+        if (caller.kind() == Caller.Kind.NODE && !caller.name().equals(member.id())) {
+            throw caller.lacks(Rights.ADMIN, ": a node may ask only for itself to be taken in");
+        }
+        return change(exchange, "join", member, new Join(member));
     }
 
     Future<Answer> leave(Exchange exchange) {
         check(exchange);
         gate.requireNoStranger(exchange);
         return JsonBodies.read(exchange, LEAVE)
-                .compose(fields -> ask(new Leave(id(fields.text("id")))))
+                .map(fields -> id(fields.text("id")))
+                .compose(id -> change(exchange, "leave", id, new Leave(id)))
                 .map(ClusterJson::nodes)
                 .map(Answer::json);
     }
@@ -80,9 +93,26 @@ final class ClusterRoutes {
         check(exchange);
         gate.requireNoStranger(exchange);
         return JsonBodies.readOptional(exchange, CONFIRM)
-                .compose(nothing -> ask(new Confirm()))
+                .compose(nothing -> change(exchange, "confirm", null, new Confirm()))
                 .map(ClusterJson::nodes)
                 .map(Answer::json);
+    }
+
+    /** Failures are on the audit trail too: after a timeout the change may have been made. */
+    private Future<ClusterView> change(Exchange exchange, String event, Object member, Question<ClusterView> question) {
+        return ask(question)
+                .andThen(done -> Audit.event(
+                        event,
+                        "from",
+                        exchange.remote(),
+                        "by",
+                        exchange.caller(),
+                        "member",
+                        member,
+                        "outcome",
+                        done.succeeded() ? "done" : done.cause().getMessage(),
+                        "id",
+                        exchange.requestId()));
     }
 
     private static void check(Exchange exchange) {

@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.access.Caller;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.server.BodyLines;
@@ -7,6 +8,7 @@ import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One request as its handler sees it. Used on one event loop. */
 interface Exchange {
@@ -24,6 +26,18 @@ interface Exchange {
 
     /** Who sent the request, for the log. */
     String remote();
+
+    /** Who sent the request. */
+    Caller caller();
+
+    /** Whether the caller has proved to be a node, or nobody has to. */
+    boolean speaksAsNode();
+
+    /**
+     * Has a part of a long request checked, by what holds now: its account may have been revoked since it began. A refusal is thrown,
+     * and goes on the audit trail.
+     */
+    void checkAgain(Consumer<Caller> check);
 
     /** What the request failed with, for the log; null unless it did. */
     KvorumException problem();

@@ -2,6 +2,10 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.FailedLogins;
+import io.kvorum.http.guard.Guard;
+import io.kvorum.http.guard.Visit;
+import io.kvorum.http.guard.WebPages;
 import io.kvorum.http.server.AnswerDate;
 import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.BodyMemory;
@@ -36,6 +40,7 @@ final class Exchanges {
     private final MeterRegistry meters;
     private final ReservedConnections reserved;
     private final ServerLoad load;
+    private final Guard guard;
     private final UploadWatch uploads;
     private final RequestIds ids = new RequestIds();
     private final AnswerDate date;
@@ -55,6 +60,7 @@ final class Exchanges {
             MeterRegistry meters,
             ReservedConnections reserved,
             ServerLoad load,
+            Guard guard,
             long idleMillis) {
         this.clock = clock;
         this.scheduler = scheduler;
@@ -63,6 +69,7 @@ final class Exchanges {
         this.meters = meters;
         this.reserved = reserved;
         this.load = load;
+        this.guard = guard;
         this.uploads = new UploadWatch(idleMillis, scheduler, this::isStopping);
         this.date = new AnswerDate(clock);
         this.lastAnswerNanos = clock.nanoTime() - MOMENT_NANOS;
@@ -107,19 +114,53 @@ final class Exchanges {
         ServerExchange exchange = open(path, request, target);
         Future<Answer> answer;
         try {
-            reserved.admit(request, path.audience());
-            admit(exchange, path.audience());
-            answer = path.handle(exchange);
+            answer = begin(path, request, exchange);
         } catch (RuntimeException e) {
-            exchange.fail(e);
+            fail(exchange, e);
             return;
         }
         answer.onComplete(exchange::answer, exchange::fail);
     }
 
+    private Future<Answer> begin(ApiPath path, HttpServerRequest request, ServerExchange exchange) {
+        boolean isForNodes = path.audience() == Audience.NODES;
+        boolean isWelcomePage = !isForNodes && guard.pages().welcome(request);
+        if (isWelcomePage && WebPages.asksBeforehand(request)) {
+            guard.requireWay(request);
+            WebPages.allow(request, path.methods());
+            return Future.succeededFuture(Answer.empty());
+        }
+        ApiPath.Route route = path.route(exchange);
+        // Before all bounds: a stranger must not take the room of those who belong.
+        exchange.visit().enter(route.need());
+        if (!isWelcomePage) {
+            WebPages.requireNoPost(request, path.pattern());
+        }
+        Audience audience = isForNodes && exchange.caller().isAccount() ? Audience.CLUSTER : path.audience();
+        reserved.admit(request, audience);
+        admit(exchange, audience);
+        return route.handler().handle(exchange);
+    }
+
+    private void fail(ServerExchange exchange, RuntimeException failure) {
+        FailedLogins.Penalty penalty = exchange.visit().penalty(failure);
+        if (penalty == null) {
+            exchange.fail(failure);
+        } else {
+            scheduler.after(penalty.delayMillis(), () -> exchange.fail(penalty.refusal()));
+        }
+    }
+
     /** Answers a request that belongs to no path, or that could not be parsed. */
     void refuse(ApiPath path, HttpServerRequest request, KvorumException why) {
-        open(path, request, RequestTarget.of(request.uri())).fail(why);
+        ServerExchange exchange = open(path, request, RequestTarget.of(request.uri()));
+        try {
+            // A node of a later version must be able to believe that this one lacks a call.
+            exchange.visit().takeSignature();
+            exchange.fail(why);
+        } catch (KvorumException forged) {
+            exchange.fail(forged);
+        }
     }
 
     /** As {@link #refuse}, and looks at nothing that comes on the connection behind this request. */
@@ -131,7 +172,7 @@ final class Exchanges {
 
     private ServerExchange open(ApiPath path, HttpServerRequest request, RequestTarget target) {
         String id = ids.take(request.headers().get(ServerExchange.REQUEST_ID));
-        return new ServerExchange(this, request, target, path, id, clock.nanoTime());
+        return new ServerExchange(this, request, new Visit(guard, request), target, path, id, clock.nanoTime());
     }
 
     private void admit(ServerExchange exchange, Audience audience) {

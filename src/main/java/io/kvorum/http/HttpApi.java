@@ -10,6 +10,8 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.AccessControl;
+import io.kvorum.http.guard.Guard;
 import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.Connections;
 import io.kvorum.http.server.ServerLoad;
@@ -27,6 +29,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -53,6 +56,7 @@ public final class HttpApi {
      * @param levels the levels that this node speaks and uses, null before it knows them
      * @param taken calls that the node has taken; the same for all of its servers
      * @param load what all servers of the node have under way together
+     * @param access who may come in; the same for all servers of the node
      * @param version of this software, for {@code /health}
      */
     public HttpApi(
@@ -67,6 +71,7 @@ public final class HttpApi {
             Supplier<Levels> levels,
             TakenCalls taken,
             ServerLoad load,
+            AccessControl access,
             String version) {
         this.config = config;
         NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
@@ -83,6 +88,7 @@ public final class HttpApi {
                 meters,
                 connections.reserved(),
                 load,
+                new Guard(config, access, topology, clock),
                 config.http().idleTimeoutMs());
         this.unreadable = exchanges.path("(unreadable)", Audience.PROBES);
         Turnstile large = new Turnstile(scheduler);
@@ -91,9 +97,9 @@ public final class HttpApi {
         this.router = new ApiRouter(
                 vertx,
                 exchanges,
-                new KeyRoutes(bus, rules, config.limits(), large),
+                new KeyRoutes(bus, rules, config, large),
                 new ListRoutes(bus, rules, clock),
-                new BatchRoutes(requests, config.limits(), load, scheduler, large),
+                new BatchRoutes(requests, config, load, scheduler, large),
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs()),
                 new InternalRoutes(bus, rules, config, gate, readGate, taken, topology),
                 new HealthRoutes(bus, config, health, readGate, () -> scraped(vertx, meters), version));
@@ -125,6 +131,10 @@ public final class HttpApi {
                 .invalidRequestHandler(this::refuseUnreadable)
                 .connectionHandler(connections::opened)
                 .exceptionHandler(failure -> LOG.debug("A connection failed before its first request", failure));
+    }
+
+    List<ApiPath> paths() {
+        return router.paths();
     }
 
     /** Whether clients use it right now. */

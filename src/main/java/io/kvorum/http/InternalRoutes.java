@@ -20,6 +20,7 @@ import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.replication.ReadGate;
+import io.kvorum.request.Operation;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -169,9 +170,11 @@ final class InternalRoutes {
     Future<Answer> fetch(Exchange exchange) {
         long deadline = gate.enter(exchange, false);
         String key = RequestKeys.decode(exchange.rawKey(), rules);
+        exchange.caller().require(Operation.GET, key);
         exchange.requireNoParameters();
-        return gate.caughtUp(exchange, deadline)
-                .compose(ready -> fetch(exchange, List.of(new Wanted(key, null)), deadline))
+        // Who may only read must not be heard on members and lives, whatever headers it sends.
+        Future<Void> known = exchange.speaksAsNode() ? gate.caughtUp(exchange, deadline) : Future.succeededFuture();
+        return known.compose(ready -> fetch(exchange, List.of(new Wanted(key, null)), deadline))
                 .map(fetched -> {
                     Record record = fetched.found().get(0).record();
                     if (record == null) {

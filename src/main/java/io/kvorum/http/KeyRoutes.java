@@ -3,6 +3,7 @@ package io.kvorum.http;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -17,6 +18,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
@@ -48,12 +50,15 @@ final class KeyRoutes {
 
     private final NodeBus bus;
     private final RequestRules rules;
+    private final ConflictPolicy conflicts;
     private final int maxValue;
     private final int maxJson;
     private final int maxContextHeader;
     private final Turnstile large;
 
-    KeyRoutes(NodeBus bus, RequestRules rules, LimitsConfig limits, Turnstile large) {
+    KeyRoutes(NodeBus bus, RequestRules rules, KvorumConfig config, Turnstile large) {
+        LimitsConfig limits = config.limits();
+        this.conflicts = config.conflicts();
         this.bus = bus;
         this.large = large;
         this.rules = rules;
@@ -72,6 +77,7 @@ final class KeyRoutes {
 
     private Target target(KeyOptions places, Exchange exchange) {
         String key = RequestKeys.decode(exchange.rawKey(), rules);
+        exchange.caller().require(places.operation(), key);
         RequestOptions options = places.inQuery(exchange, key);
         return new Target(places, key, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
     }
@@ -209,12 +215,10 @@ final class KeyRoutes {
 
     private Future<WriteAnswer> write(Exchange exchange, Target target, WriteBody body) {
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
-        WriteRequest request = WriteRequest.of(
-                target.places().operation(),
-                target.key(),
-                body.value(),
-                target.options(exchange, body.members()),
-                deadline);
+        RequestOptions options = target.options(exchange, body.members());
+        exchange.caller().requireSight(target.key(), options, conflicts);
+        WriteRequest request =
+                WriteRequest.of(target.places().operation(), target.key(), body.value(), options, deadline);
         Future<WriteAnswer> answer = bus.ask(new Write(request), exchange.waitMillis(deadline));
         return request.isConditional() ? answer.andThen(done -> showStanding(exchange, done.cause())) : answer;
     }

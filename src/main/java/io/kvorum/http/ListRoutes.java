@@ -5,6 +5,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.port.Clock;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListJson;
+import io.kvorum.request.ListRequest;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
@@ -15,6 +16,9 @@ import java.io.ByteArrayOutputStream;
 /** Lists of keys: {@code /kv}. */
 final class ListRoutes {
     private static final KeyOptions LIST = new KeyOptions(Operation.LIST);
+    /** Tells a backup that it is none of all keys. */
+    private static final String PARTIAL = "X-Kvorum-Partial";
+
     private static final String BOTH = MediaType.JSON_NAME + ", " + MediaType.NDJSON_NAME;
 
     private final NodeBus bus;
@@ -37,7 +41,12 @@ final class ListRoutes {
             throw Accept.notAcceptable(BOTH);
         }
         boolean isStream = lines > json;
-        ListWalk walk = new ListWalk(bus, rules, clock, options);
+        String prefix = ListRequest.prefix(options);
+        ListWalk walk =
+                new ListWalk(bus, rules, clock, options, exchange.caller().listable(prefix));
+        if (!exchange.caller().rights().mayRead(prefix)) {
+            exchange.putHeader(PARTIAL, "true");
+        }
         return isStream && !options.has(RequestFields.COUNT)
                 ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
                 : walk.answer(exchange::keepOpen)

@@ -20,7 +20,10 @@ final class Problems {
 
     /** The answer to an exchange that failed with this. */
     static Answer answer(Exchange exchange, KvorumException problem) {
-        if (problem.code().status() == UNAVAILABLE) {
+        if (problem.code() == FailureCode.UNAUTHENTICATED) {
+            exchange.putHeader("WWW-Authenticate", "Bearer realm=\"kvorum\"");
+        }
+        if (problem.code().status() == UNAVAILABLE || problem.code() == FailureCode.TOO_MANY_FAILED_LOGINS) {
             exchange.putHeader(RETRY_AFTER, "1");
         }
         byte[] body = ProblemJson.encode(problem, exchange.requestId(), exchange.mayWrite());

@@ -1,7 +1,9 @@
 package io.kvorum.http;
 
+import io.kvorum.access.Caller;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.Visit;
 import io.kvorum.http.server.BodyLines;
 import io.kvorum.http.server.BodyReader;
 import io.kvorum.http.server.Connections;
@@ -20,6 +22,7 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,7 @@ final class ServerExchange implements Exchange {
 
     private final Exchanges owner;
     private final HttpServerRequest request;
+    private final Visit visit;
     private final RequestTarget target;
     private final ApiPath path;
     private final String requestId;
@@ -69,12 +73,14 @@ final class ServerExchange implements Exchange {
     ServerExchange(
             Exchanges owner,
             HttpServerRequest request,
+            Visit visit,
             RequestTarget target,
             ApiPath path,
             String requestId,
             long startNanos) {
         this.owner = owner;
         this.request = request;
+        this.visit = visit;
         this.target = target;
         this.path = path;
         this.requestId = requestId;
@@ -100,6 +106,31 @@ final class ServerExchange implements Exchange {
     @Override
     public String remote() {
         return String.valueOf(request.remoteAddress());
+    }
+
+    Visit visit() {
+        return visit;
+    }
+
+    @Override
+    public Caller caller() {
+        return visit.caller();
+    }
+
+    @Override
+    public boolean speaksAsNode() {
+        return visit.speaksAsNode();
+    }
+
+    @Override
+    public void checkAgain(Consumer<Caller> check) {
+        try {
+            visit.identify();
+            check.accept(visit.caller());
+        } catch (KvorumException refused) {
+            visit.failed(pattern(), requestId, refused);
+            throw refused;
+        }
     }
 
     @Override
@@ -163,7 +194,7 @@ final class ServerExchange implements Exchange {
     @Override
     public Future<byte[]> body(int limit) {
         BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = reader.read();
+        Future<byte[]> body = visit.checked(reader.read());
         Scheduler.Cancellable watch = owner.uploads().add(reader);
         return body.onComplete(ended -> watch.cancel()).map(complete -> {
             completeNanos = owner.nanoTime();
@@ -174,7 +205,7 @@ final class ServerExchange implements Exchange {
     @Override
     public Future<byte[]> body(int limit, long deadlineNanos) {
         BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = reader.read();
+        Future<byte[]> body = visit.checked(reader.read());
         Scheduler.Cancellable alarm = owner.scheduler()
                 .after(
                         remainingMillis(deadlineNanos),
@@ -232,6 +263,7 @@ final class ServerExchange implements Exchange {
 
     private Answer refusal(Throwable failure) {
         problem = Problems.known(this, failure);
+        visit.failed(pattern(), requestId, problem);
         return Problems.answer(this, problem);
     }
 
@@ -318,6 +350,7 @@ final class ServerExchange implements Exchange {
 
     private Future<Void> write(HttpServerResponse response, Answer answer) {
         response.setStatusCode(answer.status());
+        visit.sign(answer.status(), answer.parts());
         // Nobody else sets these, and to add a header costs less than to replace one.
         response.headers()
                 .add(REQUEST_ID, requestId)

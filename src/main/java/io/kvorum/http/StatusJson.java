@@ -49,5 +49,8 @@ final class StatusJson {
         json.writeObjectField("memoryUsedBytes", told == null ? null : told.memoryUsedBytes());
         json.writeObjectField("memoryLimitBytes", told == null ? null : told.memoryLimitBytes());
         StatusCodec.write(json, told == null ? null : told.voting());
+        if (told != null && told.accounts() != null) {
+            json.writeStringField("accounts", told.accounts());
+        }
     }
 }

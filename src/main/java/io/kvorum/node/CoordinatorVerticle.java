@@ -1,15 +1,20 @@
 package io.kvorum.node;
 
+import io.kvorum.access.Audit;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.KvBusRoutes;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.http.guard.AccessControl;
 import io.kvorum.peer.HttpWire;
+import io.kvorum.peer.SigningWire;
+import io.kvorum.peer.Wire;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Names;
+import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemNames;
 import io.kvorum.runtime.VertxNames;
 import io.kvorum.runtime.VertxScheduler;
@@ -37,6 +42,7 @@ final class CoordinatorVerticle extends VerticleBase {
     private final MeterRegistry registry;
     private final ReplicationMeters meters;
     private final RequestMemory memory;
+    private final AccessControl access;
     private HttpWire wire;
     private CoordinatorService.Ports ports;
     private volatile Discovery discovery;
@@ -57,7 +63,8 @@ final class CoordinatorVerticle extends VerticleBase {
             Entropy entropy,
             MeterRegistry registry,
             ReplicationMeters meters,
-            RequestMemory memory) {
+            RequestMemory memory,
+            AccessControl access) {
         this.config = config;
         this.stored = stored;
         this.address = address;
@@ -67,6 +74,7 @@ final class CoordinatorVerticle extends VerticleBase {
         this.registry = registry;
         this.meters = meters;
         this.memory = memory;
+        this.access = access;
     }
 
     @Override
@@ -77,7 +85,8 @@ final class CoordinatorVerticle extends VerticleBase {
         Names names = new VertxNames(
                 new SystemNames("kvorum-names-" + node, task -> context.runOnContext(now -> task.run())), vertx);
         wire = NodeOptions.wire(vertx, config, names, clock, scheduler);
-        ports = new CoordinatorService.Ports(bus, wire, scheduler, clock, entropy, memory::readBytes);
+        ports = new CoordinatorService.Ports(
+                bus, config.isGuarded() ? guarded(wire) : wire, scheduler, clock, entropy, memory::readBytes);
         discovery = Discovery.of(config, stored, address, view, ports);
         loopDelay = new LoopDelay(registry, scheduler, clock);
         loopDelay.start();
@@ -89,8 +98,25 @@ final class CoordinatorVerticle extends VerticleBase {
                 NodeBus.Part.COORDINATOR,
                 question -> service == null ? discovery.handle(question) : warmup.before(question, service::handle));
         routes = new KvBusRoutes(vertx, config, clock);
-        routes.start();
+        if (config.access().bus()) {
+            routes.start();
+        }
         return Future.succeededFuture();
+    }
+
+    /** Signs the calls if there is a secret, and notes whom this node still calls. */
+    private Wire guarded(Wire bare) {
+        boolean needsSignedAnswers = config.access().required() && !access.goesByCertificates();
+        Wire signing = access.signatures() == null
+                ? bare
+                : new SigningWire(bare, access.signatures()::own, needsSignedAnswers, clock, entropy);
+        return call -> {
+            String receiver = call.headers().get(InternalHeaders.RECEIVER);
+            if (receiver != null) {
+                access.handovers().calls(receiver);
+            }
+            return signing.call(call);
+        };
     }
 
     /**
@@ -126,6 +152,11 @@ final class CoordinatorVerticle extends VerticleBase {
                 new CoordinatorService.Listeners(meters, new TransferMeters(registry, view.readGate()));
         CoordinatorService begun = new CoordinatorService(config, starting, address, view, ports, listeners);
         service = begun;
+        begun.membership().addListener((after, before, now) -> {
+            if (!before.nodes().equals(now.nodes())) {
+                Audit.event("members", "epoch", after.epoch(), "members", after.members());
+            }
+        });
         ClusterMeters.register(
                 registry,
                 begun.peers(),
@@ -136,7 +167,15 @@ final class CoordinatorVerticle extends VerticleBase {
         ClusterMeters.register(registry, begun.voters());
         meters.watchReads(begun::waitingReads);
         meters.watchEnded(begun::endedRecords);
-        new StatusService(config, begun.membership(), begun.peers(), view.readGate(), begun.voters(), clock, registry)
+        new StatusService(
+                        config,
+                        begun.membership(),
+                        begun.peers(),
+                        view.readGate(),
+                        begun.voters(),
+                        access::digest,
+                        clock,
+                        registry)
                 .addTo(begun.matters());
         return begun.start().compose(started -> begun.introduce()).onSuccess(known -> begun.open());
     }

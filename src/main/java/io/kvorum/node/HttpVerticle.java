@@ -5,6 +5,7 @@ import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.HttpApi;
 import io.kvorum.http.TakenCalls;
+import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.port.Clock;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -29,6 +30,7 @@ final class HttpVerticle extends VerticleBase {
     private final NodeView view;
     private final TakenCalls taken;
     private final ServerLoad load;
+    private final AccessControl access;
     private final String version;
     private HttpApi api;
     private HttpServer server;
@@ -42,6 +44,7 @@ final class HttpVerticle extends VerticleBase {
             NodeView view,
             TakenCalls taken,
             ServerLoad load,
+            AccessControl access,
             String version) {
         this.config = config;
         this.clock = clock;
@@ -50,6 +53,7 @@ final class HttpVerticle extends VerticleBase {
         this.view = view;
         this.taken = taken;
         this.load = load;
+        this.access = access;
         this.version = version;
     }
 
@@ -71,6 +75,7 @@ final class HttpVerticle extends VerticleBase {
                 view::levels,
                 taken,
                 load,
+                access,
                 version);
         server = api.attachTo(vertx.createHttpServer(api.serverOptions()));
         return listenAlone()

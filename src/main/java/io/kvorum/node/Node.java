@@ -1,22 +1,22 @@
 package io.kvorum.node;
 
-import io.kvorum.runtime.FileWatch;
-import io.micrometer.core.instrument.Gauge;
-import java.util.concurrent.Executors;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.HealthSource;
 import io.kvorum.http.TakenCalls;
+import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.runtime.FileDisk;
+import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.storage.StorageSettings;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Closeable;
@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,15 +49,16 @@ public final class Node {
 
     private static final long LOOK_MILLIS = 1_000;
 
-private final Vertx vertx;
+    private final Vertx vertx;
     private final KvorumConfig config;
     private final boolean salvage;
     private final Clock clock = new SystemClock();
     private final Entropy entropy = new SecureEntropy();
     private final NodeState state = new NodeState(clock);
     private final NodeView view;
+    private final AccessControl access;
     private final TakenCalls taken = new TakenCalls();
-private final FileWatch files = new FileWatch();
+    private final FileWatch files = new FileWatch();
     private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory());
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
@@ -70,13 +72,14 @@ private final FileWatch files = new FileWatch();
     private HttpVerticle http;
     private volatile CoordinatorVerticle coordinator;
     private long filesTimer = -1;
-private Future<Void> stopped;
+    private Future<Void> stopped;
 
     private Node(Vertx vertx, KvorumConfig config, boolean salvage) {
         this.vertx = vertx;
         this.config = config;
         this.salvage = salvage;
         this.view = new NodeView(config.node().id(), config.quorum().n());
+        this.access = new AccessControl(config, clock, registry);
     }
 
     /**
@@ -119,8 +122,9 @@ private Future<Void> stopped;
         StorageSettings storage = NodeOptions.storage(config, salvage);
         JvmMeters.register(registry);
         ServerLoad load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
-        http = new HttpVerticle(config, clock, registry, state, view, taken, load, BuildVersion.read());
-        return vertx.<Void>executeBlocking(this::watchFiles).compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
+        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, BuildVersion.read());
+        return vertx.<Void>executeBlocking(this::watchFiles)
+                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> deploy(http))
                 .compose(listening -> {
                     StorageVerticle opening = new StorageVerticle(
@@ -144,18 +148,31 @@ private Future<Void> stopped;
     }
 
     /** Reads the files that the settings name, and goes on to look whether they change. */
-private Void watchFiles() {
-Gauge.builder("kvorum.files.stale", files, FileWatch::stale).description("Changed files of certificates, accounts and secrets that the node could not use").register(registry);
-if (!files.isEmpty()) { filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> vertx.executeBlocking(Executors.callable(files::look))); }
-return null;
-}
+    private Void watchFiles() {
+        access.watch(files, vertx);
+        StartingAccess.requireShut(config, access);
+        if (config.isGuarded()) {
+            StartingAccess.audit(config);
+        }
+        Gauge.builder("kvorum.files.stale", files, FileWatch::stale)
+                .description("Changed files of certificates, accounts and secrets that the node could not use")
+                .register(registry);
+        if (!files.isEmpty()) {
+            filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> {
+                access.audit().closePeriod();
+                vertx.executeBlocking(Executors.callable(files::look));
+            });
+        }
+        return null;
+    }
 
-private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
+    private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
         StoredState.Ports ports = new StoredState.Ports(disk, clock, entropy, salvage);
         StoredState stored = StoredState.read(ports, config, address(), recovered);
         requireReachable(stored.topology());
+        StartingAccess.requireProof(config, access, stored.topology());
         coordinator = new CoordinatorVerticle(
-                config, stored, address(), view, clock, entropy, registry, replicationMeters, memory);
+                config, stored, address(), view, clock, entropy, registry, replicationMeters, memory, access);
         return coordinator;
     }
 
@@ -213,7 +230,7 @@ private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOEx
 
     /** The HTTP server first, for it still passes on what is in flight; then the others as they were built, backwards. */
     private Future<Void> undeployAll() {
-vertx.cancelTimer(filesTimer);
+        vertx.cancelTimer(filesTimer);
         return undeploy(deployed.pollLast()).transform(closed -> undeployRest(closed.cause()));
     }
 

@@ -23,6 +23,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Tells how this node is, and asks the other members the same. The figures are those of the metrics, so both always agree. Used
@@ -33,6 +34,7 @@ final class StatusService {
     private final Peers peers;
     private final ReadGate readGate;
     private final VoterWatch voters;
+    private final Supplier<String> accounts;
     private final MeterRegistry registry;
     private final long memoryLimitBytes;
     private final String version = BuildVersion.read();
@@ -44,12 +46,14 @@ final class StatusService {
             Peers peers,
             ReadGate readGate,
             VoterWatch voters,
+            Supplier<String> accounts,
             Clock clock,
             MeterRegistry registry) {
         this.views = new ClusterViews(config, membership, peers, clock);
         this.peers = peers;
         this.readGate = readGate;
         this.voters = voters;
+        this.accounts = accounts;
         this.registry = registry;
         this.memoryLimitBytes = NodeOptions.storage(config, false).memory().recordBytes();
     }
@@ -71,7 +75,8 @@ final class StatusService {
                 figure("kvorum.disk.free.bytes"),
                 figure("kvorum.record.memory.bytes"),
                 memoryLimitBytes,
-                voters.status());
+                voters.status(),
+                accounts.get());
     }
 
     private String state() {

@@ -33,6 +33,9 @@ final class PeerHttp {
     private static final Set<FailureCode> MEANING_ABSENT =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
 
+    private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
+            FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
+
     private final Wire wire;
     private final PeerSettings settings;
     private final Supplier<Topology> topology;
@@ -91,6 +94,10 @@ final class PeerHttp {
                         call.request().apply(question),
                         timeoutMillis))
                 .compose(reply -> {
+                    if (isTurnedAway(reply)) {
+                        return Future.failedFuture(new ConnectException(
+                                "it refuses this node: " + problem(reply).getMessage()));
+                    }
                     // What a node of another cluster says of itself is no news of this one.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
                         observer.accept(address, reply);
@@ -123,6 +130,11 @@ final class PeerHttp {
         headers.put(InternalHeaders.DEADLINE, Long.toString(timeoutMillis));
         headers.put(InternalHeaders.CALL, callPrefix + calls++);
         return headers;
+    }
+
+    /** Whether the other did not let this node in. That is as if it were down, and no refusal for this node's clients to hear. */
+    static boolean isTurnedAway(Wire.Reply reply) {
+        return reply.status() / 100 == 4 && AT_THE_DOOR.contains(problem(reply).code());
     }
 
     static KvorumException problem(Wire.Reply response) {

@@ -54,6 +54,12 @@ public final class Scout {
     }
 
     private static Sighting sighting(String address, Wire.Reply reply) {
+        if (PeerHttp.isTurnedAway(reply)) {
+            return Sighting.nobody(
+                    address,
+                    "The node at " + address + " refuses this one: "
+                            + PeerHttp.problem(reply).getMessage());
+        }
         String node = reply.header(InternalHeaders.NODE);
         if (node == null) {
             return Sighting.nobody(address, "What answers at " + address + " is no node of Kvorum");

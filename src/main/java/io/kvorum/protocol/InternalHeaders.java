@@ -1,5 +1,7 @@
 package io.kvorum.protocol;
 
+import java.util.List;
+
 /** Headers of the calls between nodes. */
 public final class InternalHeaders {
     /** The cluster's name; a node of another cluster refuses the call. */
@@ -27,6 +29,13 @@ public final class InternalHeaders {
     public static final String LEVEL = "X-Kvorum-Level";
     /** Names one call, so that what must not be done twice is not, however often the call arrives. */
     public static final String CALL = "X-Kvorum-Call";
+
+    /** Proves that the sender has the cluster's secret, see {@link SignedCall}. */
+    public static final String SIGNATURE = "X-Kvorum-Signature";
+
+    /** What a signature covers. A header that is added here makes it one that earlier builds refuse. */
+    static final List<String> SIGNED =
+            List.of(CLUSTER, PLACEMENT, EPOCH, TOPOLOGY, NODE, RECEIVER, ADDRESS, DEADLINE, LIFE, KNOWS, LEVEL, CALL);
 
     private InternalHeaders() {}
 }

@@ -34,6 +34,9 @@ public final class StatusCodec {
             json.writeObjectField("memoryUsedBytes", status.memoryUsedBytes());
             json.writeObjectField("memoryLimitBytes", status.memoryLimitBytes());
             write(json, status.voting());
+            if (status.accounts() != null) {
+                json.writeStringField("accounts", status.accounts());
+            }
         });
     }
 
@@ -71,7 +74,8 @@ public final class StatusCodec {
                 number(json, "memoryLimitBytes"),
                 json.getValue("voting") instanceof JsonObject voting
                         ? new VotingStatus(text(voting, "list"), text(voting, "state"), text(voting, "detail"))
-                        : null);
+                        : null,
+                text(json, "accounts"));
     }
 
     private static String text(JsonObject json, String member) {

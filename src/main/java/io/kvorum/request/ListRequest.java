@@ -11,6 +11,11 @@ package io.kvorum.request;
 public record ListRequest(RequestOptions options, String after, int limit, long deadlineNanos) {
     /** What the keys begin with. */
     public String prefix() {
+        return prefix(options);
+    }
+
+    /** What the keys of a list with these options begin with. */
+    public static String prefix(RequestOptions options) {
         String prefix = options.get(RequestFields.PREFIX);
         return prefix == null ? "" : prefix;
     }

@@ -3,12 +3,13 @@ package io.kvorum.runtime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.Set;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.AccessDeniedException;
+
 /**
  * A small file that a setting or a flag names: a key, a certificate, accounts. All methods block. No message holds any of its content.
  *
@@ -16,52 +17,74 @@ import java.nio.file.AccessDeniedException;
  * @param isSecret whether others must not read it
  */
 public record NamedFile(String name, Path path, boolean isSecret) {
-private static final int MOST_BYTES = 4 * 1024 * 1024;
+    private static final int MOST_BYTES = 4 * 1024 * 1024;
 
-/** A file that anybody may read; a first {@code ~} is the home directory. */
-public static NamedFile open(String name, String path) { return new NamedFile(name, expanded(path), false); }
+    /** A file that anybody may read; a first {@code ~} is the home directory. */
+    public static NamedFile open(String name, String path) {
+        return new NamedFile(name, expanded(path), false);
+    }
 
-/** A file that others must not read; a first {@code ~} is the home directory. */
-public static NamedFile secret(String name, String path) { return new NamedFile(name, expanded(path), true); }
+    /** A file that others must not read; a first {@code ~} is the home directory. */
+    public static NamedFile secret(String name, String path) {
+        return new NamedFile(name, expanded(path), true);
+    }
 
-private static Path expanded(String path) {
-return path.startsWith("~/") ? Path.of(System.getProperty("user.home"), path.substring(2)) : Path.of(path); }
+    private static Path expanded(String path) {
+        return path.startsWith("~/") ? Path.of(System.getProperty("user.home"), path.substring(2)) : Path.of(path);
+    }
 
-/**
- * The text, with plain line ends and without a byte order mark. Such a mark may announce UTF-16, as PowerShell writes it.
- *
- * @throws IllegalArgumentException when it cannot be read
- */
-public String read() {
-try (InputStream in = Files.newInputStream(path)) {
-byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-if (bytes.length > MOST_BYTES) { throw unusable("it has more than " + MOST_BYTES + " bytes; is it the right file?"); }
-boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
-String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n");
-} catch (IOException e) { throw unreadable(e); }
-}
+    /**
+     * The text, with plain line ends and without a byte order mark. Such a mark may announce UTF-16, as PowerShell writes it.
+     *
+     * @throws IllegalArgumentException when it cannot be read
+     */
+    public String read() {
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
+            if (bytes.length > MOST_BYTES) {
+                throw unusable("it has more than " + MOST_BYTES + " bytes; is it the right file?");
+            }
+            boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
+            String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n");
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
 
-private IllegalArgumentException unreadable(IOException cause) {
-if (cause instanceof AccessDeniedException) { return unusable("the user " + System.getProperty("user.name") + " may not read it"); }
-if (Files.exists(path)) { return unusable("it cannot be read (" + cause.getMessage() + ")"); }
-return isSecret
-? new IllegalArgumentException(name + " names no file that exists. It takes the path of a file, not the secret itself,"
-+ " and its value is not shown in case it is that")
-: unusable("there is no such file");
-}
+    private IllegalArgumentException unreadable(IOException cause) {
+        if (cause instanceof AccessDeniedException) {
+            return unusable("the user " + System.getProperty("user.name") + " may not read it");
+        }
+        if (Files.exists(path)) {
+            return unusable("it cannot be read (" + cause.getMessage() + ")");
+        }
+        return isSecret
+                ? new IllegalArgumentException(
+                        name + " names no file that exists. It takes the path of a file, not the secret itself,"
+                                + " and its value is not shown in case it is that")
+                : unusable("there is no such file");
+    }
 
-/** Says what is wrong with the file. */
-public IllegalArgumentException unusable(String why) { return new IllegalArgumentException(name + " is " + path + ", but " + why); }
+    /** Says what is wrong with the file. */
+    public IllegalArgumentException unusable(String why) {
+        return new IllegalArgumentException(name + " is " + path + ", but " + why);
+    }
 
-/** A warning, with the command that mends it, when every user of the machine may read a secret or change any such file. */
-public Optional<String> exposure() {
-Set<PosixFilePermission> allowed;
-try { allowed = Files.getPosixFilePermissions(path); } catch (IOException | UnsupportedOperationException unknown) { return Optional.empty(); }
-String quoted = "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
-if (isSecret && allowed.contains(PosixFilePermission.OTHERS_READ)) {
-return Optional.of("Other users may read the secret in " + name + ". Mend it with: chmod 600 " + quoted); }
-return allowed.contains(PosixFilePermission.OTHERS_WRITE)
-? Optional.of("Other users may change " + name + ". Mend it with: chmod o-w " + quoted) : Optional.empty();
-}
+    /** A warning, with the command that mends it, when every user of the machine may read a secret or change any such file. */
+    public Optional<String> exposure() {
+        Set<PosixFilePermission> allowed;
+        try {
+            allowed = Files.getPosixFilePermissions(path);
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return Optional.empty();
+        }
+        String quoted = "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
+        if (isSecret && allowed.contains(PosixFilePermission.OTHERS_READ)) {
+            return Optional.of("Other users may read the secret in " + name + ". Mend it with: chmod 600 " + quoted);
+        }
+        return allowed.contains(PosixFilePermission.OTHERS_WRITE)
+                ? Optional.of("Other users may change " + name + ". Mend it with: chmod o-w " + quoted)
+                : Optional.empty();
+    }
 }

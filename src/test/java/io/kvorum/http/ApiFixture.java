@@ -15,14 +15,17 @@ import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.MemberEntry.Status;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.replication.ReadGate;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
+import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.ForgottenLevels;
@@ -76,7 +79,8 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     private HttpServer server;
     ServerLoad load;
     private final TakenCalls taken = new TakenCalls();
-    private HttpApi api;
+    private AccessControl access;
+    HttpApi api;
 
     private ApiFixture(boolean answering, String... settings) {
         this.config = Configs.of(
@@ -111,6 +115,8 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
             });
         }
         load = new ServerLoad(config.limits(), () -> BODY_BYTES, meters);
+        access = new AccessControl(config, new SystemClock(), meters);
+        access.watch(new FileWatch(), vertx);
         api = newApi();
         return api.attachTo(vertx.createHttpServer(api.serverOptions()))
                 .listen()
@@ -142,6 +148,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 () -> levels,
                 taken,
                 load,
+                access,
                 "9.9.9");
     }
 

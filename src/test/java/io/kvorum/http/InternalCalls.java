@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.access.Caller;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.Levels;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** What nodes ask of each other, answered by the real handlers without an HTTP server. Used on one loop. */
@@ -91,6 +93,21 @@ public final class InternalCalls {
         @Override
         public String pattern() {
             return call.path();
+        }
+
+        @Override
+        public Caller caller() {
+            return Caller.ANYBODY;
+        }
+
+        @Override
+        public boolean speaksAsNode() {
+            return true;
+        }
+
+        @Override
+        public void checkAgain(Consumer<Caller> check) {
+            check.accept(caller());
         }
 
         @Override

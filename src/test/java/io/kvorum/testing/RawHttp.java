@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.net.SocketFactory;
 
 /** HTTP/1.1 over a socket, byte by byte as given: what an HTTP client would normalise or refuse arrives as it is. */
 public final class RawHttp implements AutoCloseable {
@@ -22,8 +23,14 @@ public final class RawHttp implements AutoCloseable {
     private final InputStream in;
 
     public RawHttp(int port) {
+        this(port, SocketFactory.getDefault(), null);
+    }
+
+    /** @param from an address of loopback, null for any */
+    public RawHttp(int port, SocketFactory sockets, String from) {
         try {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            socket = sockets.createSocket(
+                    InetAddress.getLoopbackAddress(), port, from == null ? null : InetAddress.getByName(from), 0);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             in = new java.io.BufferedInputStream(socket.getInputStream());

@@ -1,73 +1,103 @@
 package io.kvorum.testing;
 
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
 import javax.net.ssl.SSLContext;
-import java.security.GeneralSecurityException;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
+
 /** A certificate authority for one test, which writes what it signs as PEM files. */
 public final class TestAuthority {
-private final Path directory;
-private final X509Bundle root;
+    private final Path directory;
+    private final X509Bundle root;
 
-/** A certificate with its key, and their files. */
-public record Issued(X509Bundle bundle, Path certificate, Path key) {}
+    /** A certificate with its key, and their files. */
+    public record Issued(X509Bundle bundle, Path certificate, Path key) {}
 
-/** @param directory of its own, which is made */
-public TestAuthority(Path directory) {
-this.directory = directory;
-this.root = made(() -> valid().subject("CN=Authority " + directory.getFileName()).setIsCertificateAuthority(true).buildSelfSigned());
-write("ca.pem", root.getCertificatePEM());
-}
+    /** @param directory of its own, which is made */
+    public TestAuthority(Path directory) {
+        this.directory = directory;
+        this.root = made(() -> valid().subject("CN=Authority " + directory.getFileName())
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned());
+        write("ca.pem", root.getCertificatePEM());
+    }
 
-private static CertificateBuilder valid() {
-return new CertificateBuilder().notBefore(Instant.now().minus(Duration.ofDays(30))).notAfter(Instant.now().plus(Duration.ofDays(365))); }
+    private static CertificateBuilder valid() {
+        return new CertificateBuilder()
+                .notBefore(Instant.now().minus(Duration.ofDays(30)))
+                .notAfter(Instant.now().plus(Duration.ofDays(365)));
+    }
 
-/** The authority's own certificate. */
-public Path file() { return directory.resolve("ca.pem"); }
+    /** The authority's own certificate. */
+    public Path file() {
+        return directory.resolve("ca.pem");
+    }
 
-/** For the node of this id, on loopback. Asked again, it replaces the files. */
-public Issued node(String id) { return node(id, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1")); }
+    /** For the node of this id, on loopback. Asked again, it replaces the files. */
+    public Issued node(String id) {
+        return node(id, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
+    }
 
-/** For the node of this id, with the addresses and whatever else the test says. */
-public Issued node(String id, UnaryOperator<CertificateBuilder> more) { return issue(id, id, builder -> more.apply(builder.addExtendedKeyUsageServerAuth())); }
+    /** For the node of this id, with the addresses and whatever else the test says. */
+    public Issued node(String id, UnaryOperator<CertificateBuilder> more) {
+        return issue(id, id, builder -> more.apply(builder.addExtendedKeyUsageServerAuth()));
+    }
 
-public Issued client(String commonName) { return issue("client-" + commonName, commonName, builder -> builder); }
+    public Issued client(String commonName) {
+        return issue("client-" + commonName, commonName, builder -> builder);
+    }
 
-/** For a client, unless the test says more. */
-public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
-X509Bundle bundle = made(() -> more.apply(valid().subject("CN=" + commonName).addExtendedKeyUsageClientAuth()).buildIssuedBy(root));
-return new Issued(bundle, write(file + ".pem", bundle.getCertificatePEM()), write(file + "-key.pem", bundle.getPrivateKeyPEM()));
-}
+    /** For a client, unless the test says more. */
+    public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
+        X509Bundle bundle =
+                made(() -> more.apply(valid().subject("CN=" + commonName).addExtendedKeyUsageClientAuth())
+                        .buildIssuedBy(root));
+        return new Issued(
+                bundle,
+                write(file + ".pem", bundle.getCertificatePEM()),
+                write(file + "-key.pem", bundle.getPrivateKeyPEM()));
+    }
 
-/** What makes a node use the certificate, as {@link Configs#of} takes it. */
-public List<String> settings(String mode, Issued node) {
-return List.of("tls.mode=" + mode, "tls.certificateFile=" + node.certificate(), "tls.keyFile=" + node.key(), "tls.authoritiesFile=" + file()); }
+    /** What makes a node use the certificate, as {@link Configs#of} takes it. */
+    public List<String> settings(String mode, Issued node) {
+        return List.of(
+                "tls.mode=" + mode,
+                "tls.certificateFile=" + node.certificate(),
+                "tls.keyFile=" + node.key(),
+                "tls.authoritiesFile=" + file());
+    }
 
-/** For a client that trusts this authority, and shows a certificate unless that is null. */
-public SSLContext context(Issued own) {
-return made(() -> {
-SSLContext context = SSLContext.getInstance("TLS");
-context.init(own == null ? null : own.bundle().toKeyManagerFactory().getKeyManagers(), root.toTrustManagerFactory().getTrustManagers(), null);
-return context;
-});
-}
+    /** For a client that trusts this authority, and shows a certificate unless that is null. */
+    public SSLContext context(Issued own) {
+        return made(() -> {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    own == null ? null : own.bundle().toKeyManagerFactory().getKeyManagers(),
+                    root.toTrustManagerFactory().getTrustManagers(),
+                    null);
+            return context;
+        });
+    }
 
-private Path write(String name, String text) {
-return made(() -> {
-Path fresh = Files.writeString(Files.createTempFile(Files.createDirectories(directory), name, null), text);
-return Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-});
-}
+    private Path write(String name, String text) {
+        return made(() -> {
+            Path fresh = Files.writeString(Files.createTempFile(Files.createDirectories(directory), name, null), text);
+            return Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        });
+    }
 
-private static <T> T made(Callable<T> making) {
-try { return making.call(); } catch (Exception e) { throw new IllegalStateException("The test's certificates could not be made", e); } }
+    private static <T> T made(Callable<T> making) {
+        try {
+            return making.call();
+        } catch (Exception e) {
+            throw new IllegalStateException("The test's certificates could not be made", e);
+        }
+    }
 }

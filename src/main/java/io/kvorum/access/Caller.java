@@ -1,0 +1,103 @@
+package io.kvorum.access;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.version.ConflictPolicy;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Who sent a request. What it refuses depends on the key's name alone, so no refusal tells whether a key exists.
+ *
+ * @param name of the account, subject of the JWT or id of the node; null for nobody
+ */
+public record Caller(Kind kind, String name, Rights rights) {
+    /** Who proved nothing, where nothing is asked. */
+    public static final Caller ANYBODY = new Caller(Kind.NOBODY, null, Rights.ALL);
+    /** Who is not known, or not yet. */
+    public static final Caller NOBODY = new Caller(Kind.NOBODY, null, Rights.NONE);
+
+    /** How somebody proved who they are. */
+    public enum Kind {
+        NOBODY,
+        TOKEN,
+        CERTIFICATE,
+        JWT,
+        NODE
+    }
+
+    /** A node on a route that is for nodes. */
+    public static Caller node(String id) {
+        return new Caller(Kind.NODE, id, Rights.ALL);
+    }
+
+    public boolean isAccount() {
+        return kind != Kind.NOBODY && kind != Kind.NODE;
+    }
+
+    /** Refuses with FORBIDDEN what the caller may not do to this key. */
+    public void require(Operation operation, String key) {
+        if (operation.isWrite() && !rights.mayWrite(key)) {
+            throw lacks(Rights.WRITE, " for this key; " + reach(Rights.WRITE, rights.write()));
+        }
+        if (!operation.isWrite() && !rights.mayRead(key)) {
+            throw lacks(Rights.READ, " for this key; " + reach(Rights.READ, rights.read()));
+        }
+    }
+
+    /**
+     * Refuses with FORBIDDEN a write whose answer may show what others wrote, unless the caller may read the key.
+     *
+     * @param conflicts where siblings are kept, the answer to any write shows them
+     */
+    public void requireSight(String key, RequestOptions options, ConflictPolicy conflicts) {
+        if (!rights.mayRead(key)
+                && (conflicts == ConflictPolicy.SIBLINGS
+                        || options.has(RequestFields.RETURN_BODY)
+                        || RequestFields.CONDITIONS.stream().anyMatch(condition -> options.get(condition) != null))) {
+            throw lacks(
+                    Rights.READ,
+                    " for this key, which a write needs when its answer may show what is stored: with a condition, with the"
+                            + " body returned, or where siblings are kept");
+        }
+    }
+
+    /** As {@link Rights#readableUnder}; refuses with FORBIDDEN when there can be no such keys. */
+    public List<String> listable(String prefix) {
+        List<String> readable = rights.readableUnder(prefix);
+        if (readable.isEmpty()) {
+            throw lacks(Rights.READ, " for any key of this list; " + reach(Rights.READ, rights.read()));
+        }
+        return readable;
+    }
+
+    private static String reach(String right, List<String> prefixes) {
+        return prefixes.isEmpty()
+                ? "it may " + right + " no key"
+                : prefixes.stream()
+                        .collect(Collectors.joining("\" or \"", "it may " + right + " those that begin with \"", "\""));
+    }
+
+    /**
+     * The refusal for want of a right.
+     *
+     * @param more the rest of the sentence
+     */
+    public KvorumException lacks(String right, String more) {
+        return new KvorumException(
+                FailureCode.FORBIDDEN,
+                (kind == Kind.NODE ? "The node " : "The account ") + name + " lacks the right " + right + more,
+                Map.of("right", right));
+    }
+
+    /** For the audit trail, for example {@code token:shop}. */
+    @Override
+    public String toString() {
+        return kind.name().toLowerCase(Locale.ROOT) + (name == null ? "" : ":" + name);
+    }
+}

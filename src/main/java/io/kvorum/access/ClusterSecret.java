@@ -1,0 +1,56 @@
+package io.kvorum.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** A secret that all nodes of a cluster have. It never leaves this class: what travels is signed by it. Callable from any thread. */
+public final class ClusterSecret {
+    /** Whoever has seen one signed call can try secrets at leisure, so a password does not do. */
+    private static final int LEAST_LENGTH = 32;
+
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private final Mac mac;
+
+    private ClusterSecret(String text) {
+        try {
+            mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(text.getBytes(UTF_8), ALGORITHM));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Every Java has " + ALGORITHM, e);
+        }
+    }
+
+    /**
+     * The secrets of a file, one on each line; the first signs, all are taken. A line that begins with # is a comment.
+     *
+     * @throws IllegalArgumentException with what is wrong, as the end of a sentence about the file
+     */
+    public static List<ClusterSecret> parse(String text) {
+        List<String> lines = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+        if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < LEAST_LENGTH)) {
+            throw new IllegalArgumentException("each of its lines must be a secret of at least " + LEAST_LENGTH
+                    + " characters, and there must be one; openssl rand -hex 32 makes one");
+        }
+        return lines.stream().map(ClusterSecret::new).toList();
+    }
+
+    /** The HMAC-SHA256 of the text, in base64url. */
+    public synchronized String sign(String text) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(text.getBytes(UTF_8)));
+    }
+
+    /** Compares in constant time. */
+    public boolean hasSigned(String text, String signature) {
+        return signature != null && MessageDigest.isEqual(sign(text).getBytes(UTF_8), signature.getBytes(UTF_8));
+    }
+}

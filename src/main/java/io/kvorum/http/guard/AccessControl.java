@@ -1,0 +1,206 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
+import io.kvorum.access.AccountsCodec;
+import io.kvorum.access.Audit;
+import io.kvorum.access.Caller;
+import io.kvorum.access.Handovers;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.TlsMode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.runtime.FileWatch;
+import io.kvorum.runtime.NamedFile;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node knows of who may come in, as its files say at present, and what it remembers of those who came. A node has one for
+ * all its servers. Callable from any thread.
+ */
+public final class AccessControl {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    private final KvorumConfig config;
+    private final Audit audit;
+    private final FailedLogins failedLogins;
+    private final Handovers handovers;
+    private final Signatures signatures;
+    private final Jwts jwts;
+    private final MeterRegistry meters;
+    private final Counter anonymous;
+    private volatile Accounts accounts = Accounts.NONE;
+    private volatile boolean hasAccounts;
+
+    /** Reads nothing yet. */
+    public AccessControl(KvorumConfig config, Clock clock, MeterRegistry meters) {
+        this.config = config;
+        this.audit = new Audit(clock);
+        this.failedLogins = new FailedLogins(clock);
+        this.handovers = new Handovers(clock, config.quorum().maxTimeoutMs());
+        this.signatures = config.access().clusterSecretFile() == null
+                ? null
+                : new Signatures(clock, config.clock().maxSkewMs());
+        this.jwts = config.jwt().keysFile() == null
+                ? null
+                : new Jwts(config.jwt(), clock, config.clock().maxSkewMs());
+        this.hasAccounts = jwts != null;
+        this.meters = meters;
+        this.anonymous = Counter.builder("kvorum.access.anonymous")
+                .description("Requests that proved nothing, and got in only because access.required is false")
+                .register(meters);
+    }
+
+    /**
+     * Reads the files that the settings name, now and when they change. Blocks.
+     *
+     * @throws IllegalArgumentException when one of them is of no use
+     */
+    public void watch(FileWatch files, Vertx vertx) {
+        if (config.access().accountsFile() != null) {
+            watch(
+                    files,
+                    NamedFile.open("access.accountsFile", config.access().accountsFile()),
+                    text -> take(AccountsCodec.decode(text)));
+        }
+        if (signatures != null) {
+            watch(
+                    files,
+                    NamedFile.secret("access.clusterSecretFile", config.access().clusterSecretFile()),
+                    signatures::take);
+        }
+        if (jwts != null) {
+            watch(files, NamedFile.open("jwt.keysFile", config.jwt().keysFile()), text -> jwts.take(vertx, text));
+        }
+        if (config.namesAccounts() && !hasAccounts) {
+            LOG.warn(
+                    "access.accountsFile holds no account, so everybody gets in until kvorum token create has added one");
+        }
+    }
+
+    private static void watch(FileWatch files, NamedFile file, Consumer<String> take) {
+        files.add(List.of(file), texts -> {
+            try {
+                take.accept(texts.get(0));
+            } catch (IllegalArgumentException e) {
+                throw file.unusable(e.getMessage());
+            }
+        });
+    }
+
+    private void take(Accounts now) {
+        Accounts before = accounts;
+        accounts = now;
+        // Never back: a file that was emptied by mistake must not open the door.
+        if (!now.isEmpty()) {
+            hasAccounts = true;
+        }
+        for (Account account : now.all()) {
+            if (!account.equals(before.named(account.name()))) {
+                Audit.event(
+                        account.revoked() ? "account_revoked" : "account_set",
+                        "account",
+                        account.name(),
+                        "by",
+                        account.changedBy(),
+                        "rights",
+                        account.rights().words(),
+                        "expires",
+                        account.expires());
+            }
+        }
+        before.all().stream()
+                .filter(account -> now.named(account.name()) == null)
+                .forEach(account -> Audit.event("account_removed", "account", account.name()));
+    }
+
+    /** Whether a client without an account is refused. */
+    public boolean refusesAnonymous() {
+        return hasAccounts && config.access().required();
+    }
+
+    /** Whether the routes for nodes refuse who does not prove to be one. Accounts would be worth nothing without that. */
+    boolean refusesUnprovenNodes() {
+        return config.tls().mode() == TlsMode.REQUIRED
+                || (config.access().required() && (hasAccounts || signatures != null));
+    }
+
+    /** Whether nodes can know each other by their certificates. */
+    public boolean hasAuthority() {
+        return config.tls().isOn() && config.tls().authoritiesFile() != null;
+    }
+
+    /** Whether nothing but its certificate shows who a node is. A secret is still used then, for others that ask for it. */
+    public boolean goesByCertificates() {
+        return hasAuthority() && config.tls().mode() == TlsMode.REQUIRED;
+    }
+
+    /** The same on nodes that let in the same callers; null on one without accounts. */
+    public String digest() {
+        if (!hasAccounts) {
+            return null;
+        }
+        return jwts == null ? accounts.digest() : accounts.digest() + "+" + jwts.digest();
+    }
+
+    /** Counts a refusal, and puts it on the audit trail. */
+    public void refused(String source, Caller caller, String route, String requestId, KvorumException why) {
+        Counter.builder("kvorum.access.refused")
+                .description("Requests and items of batches that were refused for who sent them")
+                .tag("code", why.code().code())
+                .register(meters)
+                .increment();
+        audit.refused(
+                source,
+                "by",
+                caller,
+                "route",
+                route,
+                "code",
+                why.code().code(),
+                "detail",
+                why.getMessage(),
+                "id",
+                requestId);
+    }
+
+    public Audit audit() {
+        return audit;
+    }
+
+    public Handovers handovers() {
+        return handovers;
+    }
+
+    /** Null without a secret of the cluster. */
+    public Signatures signatures() {
+        return signatures;
+    }
+
+    public FailedLogins failedLogins() {
+        return failedLogins;
+    }
+
+    /** Null without an identity provider. */
+    Jwts jwts() {
+        return jwts;
+    }
+
+    Accounts accounts() {
+        return accounts;
+    }
+
+    boolean hasAccounts() {
+        return hasAccounts;
+    }
+
+    void countAnonymous() {
+        anonymous.increment();
+    }
+}

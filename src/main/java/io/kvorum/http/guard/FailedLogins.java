@@ -1,0 +1,49 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Strikes;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.netty.util.NetUtil;
+import java.util.HexFormat;
+
+/**
+ * Slows down a source whose logins fail. Good requests are never held up, not even those of the same source, which may be a proxy
+ * for many. Callable from any thread.
+ */
+public final class FailedLogins {
+    /** A person who mistypes feels nothing. */
+    private static final int FREE = 10;
+
+    private static final int MOST = 30;
+    private static final long FORGIVEN_MILLIS = 5_000;
+    private static final long STEP_MILLIS = 50;
+    private static final int IPV6_NETWORK_BYTES = 8;
+
+    private final Strikes strikes;
+
+    FailedLogins(Clock clock) {
+        strikes = new Strikes(clock, MOST, FORGIVEN_MILLIS);
+    }
+
+    /** What to answer, and how much later. */
+    public record Penalty(KvorumException refusal, long delayMillis) {}
+
+    /** Counts a failed login from this IP address. */
+    public Penalty add(String address, KvorumException refusal) {
+        int count = strikes.add(source(address));
+        return new Penalty(
+                count < MOST ? refusal : tooMany(refusal.getMessage()), Math.max(0, count - FREE) * STEP_MILLIS);
+    }
+
+    static KvorumException tooMany(String why) {
+        return new KvorumException(
+                FailureCode.TOO_MANY_FAILED_LOGINS, "Too many logins from this address have failed. " + why);
+    }
+
+    /** With IPv6 one machine has a whole network to choose from. */
+    static String source(String address) {
+        byte[] bytes = address.indexOf(':') < 0 ? null : NetUtil.createByteArrayFromIpAddressString(address);
+        return bytes == null ? address : HexFormat.of().formatHex(bytes, 0, IPV6_NETWORK_BYTES);
+    }
+}

@@ -1,0 +1,139 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Caller;
+import io.kvorum.access.Certified;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.TlsMode;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.server.TlsState;
+import io.kvorum.port.Clock;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.SignedCall;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Supplier;
+
+/** Finds out who sent a request, and whether they may use its route. What is refused is thrown. Used on one event loop. */
+public final class Guard {
+    private final AccessControl control;
+    private final TlsMode tls;
+    private final Clock clock;
+    private final WebPages pages;
+    private final Logins logins;
+    private final Members members;
+
+    /** @param topology in force; null before the node knows it */
+    public Guard(KvorumConfig config, AccessControl control, Supplier<Topology> topology, Clock clock) {
+        this.control = control;
+        this.tls = config.tls().mode();
+        this.clock = clock;
+        this.pages = new WebPages(config.http());
+        this.logins = new Logins(control, clock);
+        this.members = new Members(config.node().id(), topology, control.handovers());
+    }
+
+    public AccessControl control() {
+        return control;
+    }
+
+    public WebPages pages() {
+        return pages;
+    }
+
+    /** Refuses a request for the way it came, whoever sent it: without TLS, or under a foreign name. */
+    public void requireWay(HttpServerRequest request) {
+        if (tls == TlsMode.REQUIRED && TlsState.of(request.connection()) == null) {
+            throw new KvorumException(
+                    FailureCode.TLS_REQUIRED,
+                    "This node takes TLS only (tls.mode is required): use https:// with the same port");
+        }
+        pages.requireHost(request);
+    }
+
+    /** The request's good signature by the cluster's secret, null without one; to be asked once. */
+    public SignedCall signature(HttpServerRequest request) {
+        return control.signatures() == null ? null : control.signatures().verify(request);
+    }
+
+    /**
+     * Who sent the request.
+     *
+     * @param isSigned whether it has a {@link #signature}
+     */
+    public Caller identify(HttpServerRequest request, Need need, boolean isSigned) {
+        Certified certified = certified(request, need);
+        boolean isForNodes = need.isForNodes();
+        String node = isForNodes ? node(request, certified, isSigned) : null;
+        if (node != null) {
+            return Caller.node(node);
+        }
+        Caller account = control.hasAccounts() ? logins.caller(request, certified, need) : null;
+        if (account != null) {
+            return account;
+        }
+        boolean isForNodesOnly = isForNodes && need.isForNodesOnly();
+        if (isForNodesOnly ? control.refusesUnprovenNodes() : control.refusesAnonymous()) {
+            throw need.unauthenticated(isForNodesOnly ? howToBeANode() : howToLogIn(certified));
+        }
+        if (control.hasAccounts() || (isForNodesOnly && control.signatures() != null)) {
+            control.countAnonymous();
+        }
+        return Caller.ANYBODY;
+    }
+
+    private Certified certified(HttpServerRequest request, Need need) {
+        TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
+        Certified certified = state == null ? null : state.certified();
+        if (certified != null && clock.wallMillis() > certified.notAfterMillis()) {
+            request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            throw need.unauthenticated("The certificate of this connection has expired; connect again with a new one");
+        }
+        return certified;
+    }
+
+    private String node(HttpServerRequest request, Certified certified, boolean isSigned) {
+        if (certified != null && certified.isOfNode()) {
+            return certified.commonName();
+        }
+        return isSigned && !control.goesByCertificates() ? request.getHeader(InternalHeaders.NODE) : null;
+    }
+
+    private String howToBeANode() {
+        return control.hasAuthority()
+                ? "A node shows a certificate of the cluster's authority, made for a server and a client, whose common name is its id"
+                : "Nodes know each other by access.clusterSecretFile, or by TLS with tls.authoritiesFile; both nodes must have the same";
+    }
+
+    private static String howToLogIn(Certified certified) {
+        return (certified == null
+                        ? "It names no account"
+                        : "No account has the certificate's common name, " + certified.commonName())
+                + ": send a token in the header Authorization: Bearer TOKEN";
+    }
+
+    /** Refuses a caller who may not use the route. Whether it may have a key is asked by the route, which knows the key. */
+    public void authorize(Caller caller, Need need, HttpServerRequest request) {
+        if (caller.kind() == Caller.Kind.NODE) {
+            if (control.refusesUnprovenNodes()) {
+                members.require(caller, need, request);
+            }
+            return;
+        }
+        boolean may =
+                switch (need) {
+                    case NOTHING, READ, WRITE, READ_OR_WRITE, MEMBER_OR_READ -> true;
+                    case MONITOR -> caller.rights().monitor();
+                    case ADMIN, ADMIN_OR_NEWCOMER -> caller.rights().admin();
+                    case MEMBER, MEMBER_OR_NEWCOMER, MEMBER_OR_NEWS -> !caller.isAccount();
+                };
+        if (!may) {
+            throw caller.lacks(
+                    need.right(),
+                    need.isForNodesOnly()
+                            ? ", which only nodes have"
+                            : "; kvorum token create gives it by --" + need.right());
+        }
+    }
+}

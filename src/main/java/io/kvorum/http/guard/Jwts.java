@@ -1,0 +1,141 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Audit;
+import io.kvorum.access.Caller;
+import io.kvorum.access.Rights;
+import io.kvorum.access.Strikes;
+import io.kvorum.access.Tokens;
+import io.kvorum.config.JwtConfig;
+import io.kvorum.port.Clock;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Takes the JWTs of an identity provider for accounts. To check a signature takes as long as ten to a hundred requests, so what
+ * came of it is kept, under the token's SHA-256. Callable from any thread.
+ */
+final class Jwts {
+    private static final int MOST_KEPT = 10_000;
+    private static final int MOST_FORGERIES = 20;
+    private static final long FORGIVEN_MILLIS = 100;
+    private static final int DIGEST_DIGITS = 6;
+
+    private final JwtConfig config;
+    private final Clock clock;
+    private final long leewayMillis;
+    private final Strikes forgeries;
+    /** The one that was used last stands at the end. */
+    private final Map<ByteBuffer, Verdict> kept = new LinkedHashMap<>(16, 0.75f, true);
+
+    private JwtKeys keys;
+    private volatile String digest;
+
+    /** @param fault why the token is refused at any time, else null */
+    private record Verdict(Caller caller, double fromMillis, double untilMillis, String fault) {
+        static Verdict refused(String fault) {
+            return new Verdict(null, 0, 0, fault);
+        }
+    }
+
+    /** @param leewayMillis how far the provider's clock may be from this one */
+    Jwts(JwtConfig config, Clock clock, long leewayMillis) {
+        this.config = config;
+        this.clock = clock;
+        this.leewayMillis = leewayMillis;
+        this.forgeries = new Strikes(clock, MOST_FORGERIES, FORGIVEN_MILLIS);
+    }
+
+    /** Goes by the keys of this file from now on. */
+    void take(Vertx vertx, String file) {
+        JwtKeys read = new JwtKeys(vertx, file);
+        synchronized (this) {
+            keys = read;
+            kept.clear();
+        }
+        digest = Tokens.sha256(String.join(
+                        "\n", config.issuer(), config.audience(), config.rightsClaim(), file.replaceAll("\\s", "")))
+                .substring(0, DIGEST_DIGITS);
+        Audit.event("jwt_keys_read", "digest", digest);
+    }
+
+    String digest() {
+        return digest;
+    }
+
+    /**
+     * Whom a token stands for.
+     *
+     * @param address from which it came
+     * @throws KvorumException UNAUTHENTICATED or TOO_MANY_FAILED_LOGINS
+     */
+    synchronized Caller caller(String token, byte[] sha256, String address, Need need) {
+        Verdict verdict =
+                kept.computeIfAbsent(ByteBuffer.wrap(sha256), first -> check(token, FailedLogins.source(address)));
+        if (kept.size() > MOST_KEPT) {
+            kept.remove(kept.keySet().iterator().next());
+        }
+        if (verdict.fault() != null) {
+            throw need.unauthenticated("The JWT " + verdict.fault());
+        }
+        long now = clock.wallMillis();
+        if (now - leewayMillis >= verdict.untilMillis()) {
+            throw need.unauthenticated("The JWT of " + verdict.caller().name() + " has expired; get a new one");
+        }
+        if (now + leewayMillis < verdict.fromMillis()) {
+            throw need.unauthenticated("The JWT is not valid yet (nbf); compare the clocks of node and provider");
+        }
+        return verdict.caller();
+    }
+
+    private Verdict check(String token, String source) {
+        if (forgeries.isOut(source)) {
+            throw FailedLogins.tooMany("A JWT that the node has not seen before is not checked; try again in a second");
+        }
+        JsonObject claims = keys.claims(token);
+        if (claims == null) {
+            forgeries.add(source);
+            return Verdict.refused("is malformed, or signed by none of the keys in jwt.keysFile");
+        }
+        if (!config.issuer().equals(claims.getValue("iss"))) {
+            return Verdict.refused("is of another issuer: iss must be " + config.issuer());
+        }
+        Object audience = claims.getValue("aud");
+        if (!config.audience().equals(audience)
+                && !(audience instanceof JsonArray all && all.contains(config.audience()))) {
+            return Verdict.refused("is for another service: aud must hold " + config.audience());
+        }
+        if (!(claims.getValue("exp") instanceof Number until
+                && claims.getValue("nbf", 0) instanceof Number from
+                && claims.getValue("sub") instanceof String subject)) {
+            return Verdict.refused("must say who it is for in sub, and when it ends in exp, in seconds since 1970");
+        }
+        Caller caller = new Caller(Caller.Kind.JWT, subject, Rights.of(words(claim(claims, config.rightsClaim()))));
+        return new Verdict(caller, from.doubleValue() * 1_000, until.doubleValue() * 1_000, null);
+    }
+
+    /** The name as a whole comes first: some providers want a URL for it. */
+    private static Object claim(JsonObject claims, String name) {
+        int dot = name.indexOf('.');
+        return !claims.containsKey(name)
+                        && dot > 0
+                        && claims.getValue(name.substring(0, dot)) instanceof JsonObject inner
+                ? claim(inner, name.substring(dot + 1))
+                : claims.getValue(name);
+    }
+
+    /** Of an array, or of a string with spaces as {@code scope} is one. */
+    private static List<String> words(Object claim) {
+        if (claim instanceof JsonArray array) {
+            return array.stream()
+                    .filter(String.class::isInstance)
+                    .map(String.class::cast)
+                    .toList();
+        }
+        return claim instanceof String text ? List.of(text.split(" ", -1)) : List.of();
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Caller;
+import io.kvorum.access.Handovers;
+import io.kvorum.cluster.Topology;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.version.WholeNumber;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Supplier;
+
+/** Decides on a caller that has proved to be a node of this cluster's making: whether it is a member, or near enough. */
+final class Members {
+    private final String self;
+    private final Supplier<Topology> topology;
+    private final Handovers handovers;
+
+    /** @param topology in force; null before the node knows it */
+    Members(String self, Supplier<Topology> topology, Handovers handovers) {
+        this.self = self;
+        this.topology = topology;
+        this.handovers = handovers;
+    }
+
+    /** Throws {@link KvorumException} FORBIDDEN unless the node may make this request. */
+    void require(Caller node, Need need, HttpServerRequest request) {
+        String id = node.name();
+        String named = request.getHeader(InternalHeaders.NODE);
+        if (named != null && !named.equals(id)) {
+            throw node.lacks(
+                    Need.OF_MEMBERS, " under another id: the common name of a node's certificate must be its node.id");
+        }
+        Topology known = topology.get();
+        // A node that knows no members yet answers nothing but that.
+        if (known == null || known.isMember(id) || id.equals(self)) {
+            return;
+        }
+        if (known.knows(id)) {
+            if (need == Need.ADMIN_OR_NEWCOMER || !handovers.goesOn(id)) {
+                throw node.lacks(
+                        need.right(),
+                        ": it was let go. Stop it, or have it taken in again by kvorum cluster join " + id
+                                + " HOST:PORT");
+            }
+        } else if (!takesStranger(known, need, request)) {
+            throw node.lacks(need.right(), ": it has not joined, as far as " + self + " knows");
+        }
+    }
+
+    private boolean takesStranger(Topology known, Need need, HttpServerRequest request) {
+        String epoch = request.getHeader(InternalHeaders.EPOCH);
+        boolean hasNews = epoch != null && WholeNumber.parse(epoch) > known.epoch();
+        // Nobody tells a node that has left who has joined since, and they may need what it has.
+        return need == Need.ADMIN_OR_NEWCOMER
+                || need == Need.MEMBER_OR_NEWCOMER
+                || known.equals(Topology.NONE)
+                || (hasNews && (need == Need.MEMBER_OR_NEWS || !known.isMember(self)));
+    }
+}

@@ -1,0 +1,57 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Rights;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import java.util.Map;
+
+/** Who may use one method of a route. No route is without one. */
+public enum Need {
+    /** Anybody: the probes. */
+    NOTHING(null),
+    /** An account; the route asks whether it may read the key. */
+    READ(Rights.READ),
+    /** An account; the route asks whether it may write the key. */
+    WRITE(Rights.WRITE),
+    /** An account; the route asks for each item. */
+    READ_OR_WRITE(Rights.READ + " or " + Rights.WRITE),
+    MONITOR(Rights.MONITOR),
+    ADMIN(Rights.ADMIN),
+    /** Also a node of the cluster's making that was never let go; the route sees that it asks for itself. */
+    ADMIN_OR_NEWCOMER(Rights.ADMIN),
+    MEMBER_OR_READ(Rights.READ),
+    MEMBER(Need.OF_MEMBERS),
+    /** Also a node of the cluster's making that looks for the members, to ask one of them to take it in. */
+    MEMBER_OR_NEWCOMER(Need.OF_MEMBERS),
+    /** Also such a node that tells of a later member list: it may have joined while this one was down. */
+    MEMBER_OR_NEWS(Need.OF_MEMBERS);
+
+    static final String OF_MEMBERS = "member";
+
+    private final String right;
+
+    Need(String right) {
+        this.right = right;
+    }
+
+    /** What a refusal says is missing. */
+    String right() {
+        return right;
+    }
+
+    boolean isForNodesOnly() {
+        return OF_MEMBERS.equals(right);
+    }
+
+    boolean isForNodes() {
+        return this == ADMIN_OR_NEWCOMER || this == MEMBER_OR_READ || isForNodesOnly();
+    }
+
+    /** The refusal of somebody who is not known. */
+    KvorumException unauthenticated(String why) {
+        return new KvorumException(
+                FailureCode.UNAUTHENTICATED,
+                "The request needs the right " + right + ". " + why,
+                Map.of("right", right));
+    }
+}

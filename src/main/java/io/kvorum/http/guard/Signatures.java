@@ -1,0 +1,80 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Audit;
+import io.kvorum.access.ClusterSecret;
+import io.kvorum.access.SeenCalls;
+import io.kvorum.port.Clock;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.SignedCall;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Checks the calls that other nodes have signed with the cluster's secret. Callable from any thread. */
+public final class Signatures {
+    /** A node whose clock is wrong should go on serving reads; and this matters only for calls from before this node's start. */
+    private static final long LEAST_AGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+    private final Clock clock;
+    private final long mostAgeMillis;
+    private final SeenCalls seen;
+    private volatile List<ClusterSecret> secrets = List.of();
+
+    Signatures(Clock clock, long maxSkewMillis) {
+        this.clock = clock;
+        this.mostAgeMillis = LEAST_AGE_MILLIS + maxSkewMillis;
+        this.seen = new SeenCalls(clock, 2 * mostAgeMillis);
+    }
+
+    void take(String file) {
+        secrets = ClusterSecret.parse(file);
+        Audit.event("cluster_secret_read", "secrets", secrets.size());
+    }
+
+    /** The secret with which this node signs its calls. */
+    public ClusterSecret own() {
+        return secrets.get(0);
+    }
+
+    /**
+     * The signature of a request; null when it has none.
+     *
+     * @throws KvorumException UNAUTHENTICATED when it is wrong, old or used up
+     */
+    SignedCall verify(HttpServerRequest request) {
+        String header = request.getHeader(InternalHeaders.SIGNATURE);
+        if (header == null) {
+            return null;
+        }
+        SignedCall call = SignedCall.verify(
+                secrets,
+                header,
+                new SignedCall.Head(
+                        request.method().name(),
+                        request.uri(),
+                        request.getHeader(HttpHeaders.CONTENT_TYPE),
+                        request::getHeader));
+        if (call == null) {
+            throw Need.MEMBER.unauthenticated(
+                    "It is not signed with this cluster's secret: access.clusterSecretFile must be the same on all members");
+        }
+        long age = Math.abs(clock.wallMillis() - call.stamp().millis());
+        if (age > mostAgeMillis) {
+            throw Need.MEMBER.unauthenticated(
+                    "Its signature is " + age / 1_000 + " s from this node's time: set the clocks of both nodes");
+        }
+        if (!seen.isFirst(call.stamp().sender(), call.stamp().number())) {
+            throw Need.MEMBER.unauthenticated("Its signature was used before");
+        }
+        return call;
+    }
+
+    /** The body, if it is the one that was signed; else throws {@link KvorumException} UNAUTHENTICATED. */
+    public static byte[] signedBody(SignedCall call, byte[] body) {
+        if (!call.hasBody(body)) {
+            throw Need.MEMBER.unauthenticated("Its body is not the one that was signed");
+        }
+        return body;
+    }
+}

@@ -1,0 +1,72 @@
+package io.kvorum.peer;
+
+import io.kvorum.access.ClusterSecret;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.SignedCall;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Signs each call with the cluster's secret, and takes only answers that are signed with it: anybody may be at a member's address. */
+public final class SigningWire implements Wire {
+    private static final byte[] NOTHING = {};
+
+    private final Wire wire;
+    private final Supplier<ClusterSecret> secret;
+    private final boolean needsSignedAnswers;
+    private final Clock clock;
+    private final String sender;
+    private long calls;
+
+    /** @param needsSignedAnswers false while others may lack the secret */
+    public SigningWire(
+            Wire wire, Supplier<ClusterSecret> secret, boolean needsSignedAnswers, Clock clock, Entropy entropy) {
+        this.wire = wire;
+        this.secret = secret;
+        this.needsSignedAnswers = needsSignedAnswers;
+        this.clock = clock;
+        this.sender = Long.toHexString(entropy.nextLong());
+    }
+
+    @Override
+    public Future<Reply> call(Call call) {
+        SignedCall signed = SignedCall.sign(
+                secret.get(),
+                new SignedCall.Stamp(clock.wallMillis(), sender, calls++),
+                new SignedCall.Head(call.method(), call.path(), call.contentType(), call.headers()::get),
+                bytes(call.body()));
+        Map<String, String> headers = new LinkedHashMap<>(call.headers());
+        headers.put(InternalHeaders.SIGNATURE, signed.header());
+        Future<Reply> reply = wire.call(new Call(
+                call.method(),
+                call.address(),
+                call.path(),
+                headers,
+                call.contentType(),
+                call.body(),
+                call.timeoutMillis()));
+        return needsSignedAnswers ? reply.compose(came -> checked(signed, came)) : reply;
+    }
+
+    /** An unsigned refusal is quoted, but not believed to mean that nothing was done. */
+    private static Future<Reply> checked(SignedCall signed, Reply reply) {
+        if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
+            return Future.succeededFuture(reply);
+        }
+        String said = reply.status() / 100 == 2
+                ? ""
+                : " It says: " + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
+        return Future.failedFuture(new IOException(
+                "what came is not signed with this node's secret; access.clusterSecretFile must be the same on both."
+                        + said));
+    }
+
+    private static byte[] bytes(Buffer body) {
+        return body == null ? NOTHING : body.getBytes();
+    }
+}

@@ -1,0 +1,35 @@
+package io.kvorum.testing;
+
+import io.kvorum.access.ClusterSecret;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.SignedCall;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** The headers of a node that has a cluster's secret. */
+public final class SignedHeaders {
+    private static final AtomicLong CALLS = new AtomicLong();
+
+    private SignedHeaders() {}
+
+    /** These headers and their signature, as names and values in turns. */
+    public static String[] of(
+            String secret, long wallMillis, String method, String target, byte[] body, Map<String, String> headers) {
+        SignedCall call = SignedCall.sign(
+                ClusterSecret.parse(secret).get(0),
+                new SignedCall.Stamp(wallMillis, "test", CALLS.incrementAndGet()),
+                new SignedCall.Head(method, target, headers.get("Content-Type"), headers::get),
+                body == null ? new byte[0] : body);
+        Map<String, String> all = new LinkedHashMap<>(headers);
+        all.put(InternalHeaders.SIGNATURE, call.header());
+        return inTurns(all);
+    }
+
+    public static String[] inTurns(Map<String, String> headers) {
+        return headers.entrySet().stream()
+                .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
+                .toArray(String[]::new);
+    }
+}

@@ -1,0 +1,62 @@
+package io.kvorum.testing;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
+import io.kvorum.access.AccountsCodec;
+import io.kvorum.access.Rights;
+import io.kvorum.access.Tokens;
+import io.kvorum.runtime.SecureEntropy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+
+/** A file of accounts, and the tokens that belong to it. */
+public final class TestAccounts {
+    private final Path file;
+    private Accounts accounts = Accounts.NONE;
+
+    public TestAccounts(Path file) {
+        this.file = file;
+    }
+
+    /** What makes a node use the file. */
+    public String setting() {
+        return "access.accountsFile=" + file;
+    }
+
+    /** A new account; yields the value of its header {@code Authorization}. */
+    public String bearer(String name, String... rights) {
+        return bearer(name, null, Rights.of(List.of(rights)));
+    }
+
+    public String bearer(String name, Instant expires, Rights rights) {
+        String token = Tokens.create(new SecureEntropy());
+        put(new Account(name, Tokens.sha256(token), null, rights, expires, false, "ann"));
+        return "Bearer " + token;
+    }
+
+    public void revoke(String name) {
+        put(accounts.named(name).revokedBy("bob"));
+    }
+
+    public void put(Account account) {
+        accounts = accounts.with(account);
+        write(file, AccountsCodec.encode(accounts));
+    }
+
+    /** Replaces a file at once, by one that only its owner may read. */
+    public static Path write(Path file, String text) {
+        try {
+            return Files.move(
+                    Files.writeString(Files.createTempFile(file.getParent(), "new", null), text),
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
