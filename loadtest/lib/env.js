@@ -34,6 +34,9 @@ export function text(name, fallback) {
 }
 
 function list(name, fallback) {
+  if (text(name, fallback).includes('@')) {
+    throw new Error(`${name} takes no user and password; set KVORUM_TOKEN_FILE`);
+  }
   const entries = text(name, fallback)
     .split(',')
     .map((entry) => entry.trim().replace(/\/+$/, ''))

@@ -1,6 +1,7 @@
 // The operations over HTTP. Every request is tagged with its route, never with its key: a series per key would
 // drown the results.
 import http from 'k6/http';
+import { authorization } from './credentials.js';
 import { targets } from './env.js';
 
 const found = http.expectedStatuses(200);
@@ -11,7 +12,7 @@ const heldOrNot = http.expectedStatuses(200, 412);
 export function put(key, value, context) {
   const body = context === null ? { value } : { value, context };
   return http.put(urlOf(key), JSON.stringify(body), {
-    headers: { 'Content-Type': 'application/json' },
+    headers: { ...authorization, 'Content-Type': 'application/json' },
     tags: { name: 'PUT /kv/:key', op: 'put' },
     responseCallback: found,
   });
@@ -20,7 +21,7 @@ export function put(key, value, context) {
 // ttl: how long the value lives, as in "90s".
 export function putExpiring(key, value, ttl) {
   return http.put(urlOf(key), JSON.stringify({ value, ttl }), {
-    headers: { 'Content-Type': 'application/json' },
+    headers: { ...authorization, 'Content-Type': 'application/json' },
     tags: { name: 'PUT /kv/:key', op: 'expire' },
     responseCallback: found,
   });
@@ -30,7 +31,7 @@ export function putExpiring(key, value, ttl) {
 export function list(prefix, after, limit) {
   const place = after === null ? '' : `&after=${encodeURIComponent(after)}`;
   return http.get(`${target()}/kv?prefix=${encodeURIComponent(prefix)}&limit=${limit}${place}`, {
-    headers: { Accept: 'application/json' },
+    headers: { ...authorization, Accept: 'application/json' },
     tags: { name: 'GET /kv', op: 'list' },
     responseCallback: found,
   });
@@ -38,7 +39,7 @@ export function list(prefix, after, limit) {
 
 export function get(key) {
   return http.get(urlOf(key), {
-    headers: { Accept: 'application/json' },
+    headers: { ...authorization, Accept: 'application/json' },
     tags: { name: 'GET /kv/:key', op: 'get' },
     responseCallback: foundOrNot,
   });
@@ -46,7 +47,7 @@ export function get(key) {
 
 export function remove(key, context) {
   return http.del(urlOf(key), null, {
-    headers: context === null ? {} : { 'X-Kvorum-Context': context },
+    headers: context === null ? authorization : { ...authorization, 'X-Kvorum-Context': context },
     tags: { name: 'DELETE /kv/:key', op: 'delete' },
     responseCallback: found,
   });
@@ -55,7 +56,7 @@ export function remove(key, context) {
 // condition: the header If-Match or If-None-Match. op: what the write is for.
 export function putIf(key, body, condition, op) {
   return http.put(urlOf(key), JSON.stringify(body), {
-    headers: { 'Content-Type': 'application/json', ...condition },
+    headers: { ...authorization, 'Content-Type': 'application/json', ...condition },
     tags: { name: 'PUT /kv/:key', op },
     responseCallback: heldOrNot,
   });
@@ -63,7 +64,7 @@ export function putIf(key, body, condition, op) {
 
 export function removeIf(key, condition, op) {
   return http.del(urlOf(key), null, {
-    headers: condition,
+    headers: { ...authorization, ...condition },
     tags: { name: 'DELETE /kv/:key', op },
     responseCallback: heldOrNot,
   });
@@ -71,10 +72,30 @@ export function removeIf(key, condition, op) {
 
 export function getLinearizable(key) {
   return http.get(`${urlOf(key)}?r=linearizable`, {
-    headers: { Accept: 'application/json' },
+    headers: { ...authorization, Accept: 'application/json' },
     tags: { name: 'GET /kv/:key', op: 'get' },
     responseCallback: foundOrNot,
   });
+}
+
+// Ends a run that would only be refused, or only fail its handshakes, before it counts as thousands of failed logins.
+export function requireAccess(key) {
+  for (const base of targets) {
+    const response = http.get(`${base}/kv/${encodeURIComponent(key)}`, {
+      headers: authorization,
+      tags: { name: 'GET /kv/:key', op: 'setup' },
+      responseCallback: null,
+    });
+    if (/x509|tls:|HTTPS client/.test(response.error)) {
+      throw new Error(`${base}: ${response.error}. Check the scheme in TARGETS, and the authority in SSL_CERT_FILE`);
+    }
+    if (response.status === 400) {
+      throw new Error(`${base}: ${field(response, 'detail')}`);
+    }
+    if ([401, 403, 429].includes(response.status)) {
+      throw new Error(`${base}: ${field(response, 'detail')}. Set KVORUM_TOKEN_FILE, for an account that may read and write load/`);
+    }
+  }
 }
 
 export function etagOf(response) {

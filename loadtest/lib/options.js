@@ -1,4 +1,5 @@
 // Scenarios and thresholds, shared by every profile.
+import { tlsAuth } from './credentials.js';
 import { number, targets } from './env.js';
 
 // The load in iterations per second that counts as an ordinary day; the other profiles are multiples of it.
@@ -28,6 +29,7 @@ export function options(profile, scenario, limits = thresholds()) {
     tags: { profile, targets: String(targets.length) },
     summaryTrendStats: ['avg', 'min', 'med', 'p(90)', 'p(95)', 'p(99)', 'max'],
     discardResponseBodies: false,
+    tlsAuth,
     userAgent: 'kvorum-loadtest',
   };
 }

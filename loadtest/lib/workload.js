@@ -4,7 +4,7 @@ import { check } from 'k6';
 import exec from 'k6/execution';
 import { Counter } from 'k6/metrics';
 import { expire } from './expiring.js';
-import { contextOf, get, put, remove, valueOf } from './kv.js';
+import { contextOf, get, put, remove, requireAccess, valueOf } from './kv.js';
 import { listed } from './listing.js';
 import { keysPerVu, mix, quorum, targets, valueBytes } from './env.js';
 
@@ -21,7 +21,9 @@ let sequence = 0;
 
 // Run by k6 once, before the load. The prefix keeps the keys of different runs apart.
 export function setup() {
-  return { prefix: `load/${Date.now().toString(36)}-${Math.floor(Math.random() * 1e9).toString(36)}` };
+  const prefix = `load/${Date.now().toString(36)}-${Math.floor(Math.random() * 1e9).toString(36)}`;
+  requireAccess(prefix);
+  return { prefix };
 }
 
 export default function iteration({ prefix }) {

@@ -2,6 +2,8 @@ package io.kvorum.cli;
 
 import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.cli.transfer.ExportRun;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.SystemClock;
 import io.vertx.core.Future;
 import java.io.BufferedOutputStream;
@@ -75,6 +77,12 @@ final class BackupCommand extends ClientCommand {
     }
 
     private long backup(ClusterCalls cluster, OutputStream out) throws IOException {
+        cluster.whenPartial(() -> {
+            throw new CliException(
+                    Exit.ERROR,
+                    FailureCode.FORBIDDEN.code(),
+                    "A backup holds all keys, and this account may read only some. Use one made with --read '', or kvorum export for a part");
+        });
         Future<Long> total = console().watched() ? cluster.count("") : Future.failedFuture("not counted");
         try (Progress progress = new Progress(
                 console(),

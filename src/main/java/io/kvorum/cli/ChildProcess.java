@@ -29,6 +29,8 @@ final class ChildProcess {
     /** @param variables what the command gets beside the environment of this process */
     static ChildProcess start(List<String> words, Map<String, String> variables) {
         ProcessBuilder builder = new ProcessBuilder(inAnyLocale(words)).inheritIO();
+        // The token was given for the lock. Builds and scripts print their environment, and hand it on.
+        builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
         builder.environment().putAll(variables);
         try {
             return new ChildProcess(builder.start());

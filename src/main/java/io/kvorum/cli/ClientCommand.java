@@ -42,6 +42,8 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
+        // First, so that who wrote --key for --cert-key hears of that, and not of two keys.
+        KvClientOptions unused = target.options(console);
         execute();
         return exitStatus();
     }
@@ -104,9 +106,9 @@ abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** Says how to ask another node when the only one that was asked is not there. */
+    /** Says how to ask another node when the only one that was asked is not there. A failed handshake has its own remedy. */
     private static RuntimeException named(UnavailableException e, KvClientOptions options) {
-        return e.status() == 0 && options.endpoints().size() == 1
+        return e.status() == 0 && e.getCause() == null && options.endpoints().size() == 1
                 ? new CliException(
                         Exit.UNAVAILABLE, e.codeText(), e.detail() + "; --server host:port asks another node")
                 : e;

@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.transfer.Cluster;
+import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
@@ -17,6 +18,7 @@ final class ClusterCalls implements Cluster {
     private final Session session;
     private final RawClient raw;
     private final KvClient client;
+    private Runnable whenPartial = () -> {};
 
     ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
@@ -24,10 +26,22 @@ final class ClusterCalls implements Cluster {
         this.client = KvClient.http(session.vertx(), options);
     }
 
+    /** Runs at the first page that rights have narrowed. That may be any page: accounts change, and differ between nodes. */
+    void whenPartial(Runnable reaction) {
+        whenPartial = reaction;
+    }
+
     @Override
     public Supplier<String> page(String prefix, String after) {
-        Future<String> page = raw.list(prefix, after, PAGE_KEYS);
-        return () -> session.await(page);
+        Future<RawClient.Page> coming = raw.page(prefix, after, PAGE_KEYS);
+        return () -> {
+            RawClient.Page page = session.await(coming);
+            if (page.partial()) {
+                whenPartial.run();
+                whenPartial = () -> {};
+            }
+            return page.json();
+        };
     }
 
     @Override
@@ -46,9 +60,7 @@ final class ClusterCalls implements Cluster {
         return client.count(prefix);
     }
 
-    boolean hasKeys() {
-        return !session.await(client.list(ListOptions.DEFAULT.limit(1)))
-                .entries()
-                .isEmpty();
+    KeyPage firstKey() {
+        return session.await(client.list(ListOptions.DEFAULT.limit(1)));
     }
 }

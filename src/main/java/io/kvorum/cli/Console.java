@@ -24,6 +24,9 @@ record Console(
     /** But line ends and tabs. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x80-\\x9f&&[^\\n\\t]]");
 
+    /** One of ours or a JWT, typed where a name or a path belongs. */
+    private static final Pattern TOKEN = Pattern.compile("kvt_[\\w-]{43}|\\beyJ[\\w-]++\\.eyJ[\\w-]++\\.[\\w-]++");
+
     Console {
         env = Map.copyOf(env);
     }
@@ -92,6 +95,6 @@ record Console(
 
     /** Prints a failure in one line. */
     void error(String sentence, String code) {
-        tell(sentence.strip() + " (" + code + ")");
+        tell(TOKEN.matcher(sentence.strip()).replaceAll("***") + " (" + code + ")");
     }
 }

@@ -127,12 +127,12 @@ final class DeleteCommand extends ClientCommand {
                 if (!yes) {
                     ask(session.await(client.count(list.prefix())));
                 }
-                KeyPages.each(
-                        session,
-                        client,
-                        list,
-                        entries -> deletion.delete(
-                                entries.stream().map(KeyEntry::key).toList()));
+                KeyPages.each(session, client, list, page -> {
+                    deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
+                    if (page.partial() && page.next() == null) {
+                        console().tell("warning: keys that this account may not read were not deleted");
+                    }
+                });
             }
             console()
                     .println(

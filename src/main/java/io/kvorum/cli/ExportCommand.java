@@ -79,6 +79,7 @@ final class ExportCommand extends ClientCommand {
     }
 
     private long export(ClusterCalls cluster, String after, OutputStream out) throws IOException {
+        cluster.whenPartial(() -> console().tell("warning: only the keys that this account may read are exported"));
         // How many came before, a resumed export does not know.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");

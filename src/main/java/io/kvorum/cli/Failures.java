@@ -22,6 +22,14 @@ final class Failures {
     /** A command line that cannot be understood. */
     int usage(ParameterException e, String[] args) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName(" ");
+        if (Slips.passesSecret(args)) {
+            // The parser's own message would repeat the secret.
+            console.error(
+                    "There is no such flag, and none takes a secret, because other users see command lines. "
+                            + CredentialOptions.HOW_TO_PASS,
+                    "usage");
+            return Exit.USAGE;
+        }
         String hint = e instanceof UnmatchedArgumentException unmatched ? Slips.hint(unmatched) : "";
         console.error(e.getMessage() + "; see " + command + " --help" + hint, "usage");
         return Exit.USAGE;
@@ -37,12 +45,22 @@ final class Failures {
             return failure.exitStatus();
         }
         if (e instanceof KvClientException failure) {
-            console.error(failure.detail(), name(failure));
+            console.error(withRemedy(failure), name(failure));
             return exitStatus(failure);
         }
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         console.error(message, "error");
         return Exit.ERROR;
+    }
+
+    private static String withRemedy(KvClientException failure) {
+        String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
+        if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
+            return sentence + CredentialOptions.HOW_TO_PASS;
+        }
+        return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
+                ? sentence + "Give --server https://HOST:PORT and --cacert FILE"
+                : failure.detail();
     }
 
     /** The code at the end of the line. */

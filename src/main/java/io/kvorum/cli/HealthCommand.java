@@ -1,11 +1,15 @@
 package io.kvorum.cli;
 
+import io.kvorum.client.RawClient;
+import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "health",
@@ -20,13 +24,17 @@ final class HealthCommand extends ClientCommand {
     @Mixin
     private Format.Choice output;
 
+    @Option(names = "--ready", description = "Ask only whether it is ready, which needs no account.")
+    private boolean readyOnly;
+
     HealthCommand(Console console) {
         super(console);
     }
 
     @Override
     void execute() {
-        JsonObject health = askRaw(client -> client.health());
+        JsonObject health = askRaw(
+                client -> readyOnly ? client.ready() : client.health().recover(failure -> probe(client, failure)));
         console().println(output.json() ? health.encodePrettily() : lines(health));
         if (!health.getBoolean("ready", false)) {
             throw new CliException(
@@ -34,6 +42,20 @@ final class HealthCommand extends ClientCommand {
                     FailureCode.NOT_READY.code(),
                     "The node " + health.getString("id") + " is " + health.getString("status") + " and not ready");
         }
+    }
+
+    /** A probe goes on working when its node gets accounts or TLS. But credentials that are wrong should be noticed. */
+    private Future<JsonObject> probe(RawClient client, Throwable failure) {
+        FailureCode code =
+                failure instanceof RejectedException refusal ? refusal.code().orElse(null) : null;
+        boolean isNobody = !target().options(console()).credentials().namesAccount();
+        boolean needsLogin = code == FailureCode.UNAUTHENTICATED || code == FailureCode.TOO_MANY_FAILED_LOGINS;
+        if (code != FailureCode.FORBIDDEN && code != FailureCode.TLS_REQUIRED && !(needsLogin && isNobody)) {
+            return Future.failedFuture(failure);
+        }
+        return client.ready().onSuccess(ready -> console()
+                .tell("The details need "
+                        + (code == FailureCode.TLS_REQUIRED ? "https" : "an account with the right monitor")));
     }
 
     private static String lines(JsonObject health) {

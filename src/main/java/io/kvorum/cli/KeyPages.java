@@ -1,11 +1,9 @@
 package io.kvorum.cli;
 
-import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
 import io.vertx.core.Future;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Walks through a list of keys on the thread of a command. */
@@ -20,7 +18,7 @@ final class KeyPages {
      * @param options with the limit of the whole list
      * @return the last key when the limit left some out; else null
      */
-    static String each(Session session, KvClient client, ListOptions options, Consumer<List<KeyEntry>> taker) {
+    static String each(Session session, KvClient client, ListOptions options, Consumer<KeyPage> taker) {
         int left = options.limit() == 0 ? Integer.MAX_VALUE : options.limit();
         Future<KeyPage> coming = client.list(options.limit(Math.min(left, PAGE)));
         while (true) {
@@ -30,7 +28,7 @@ final class KeyPages {
             if (!isLast) {
                 coming = client.list(options.after(page.next()).limit(Math.min(left, PAGE)));
             }
-            taker.accept(page.entries());
+            taker.accept(page);
             if (isLast) {
                 return page.next();
             }

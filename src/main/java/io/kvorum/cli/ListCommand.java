@@ -56,7 +56,7 @@ final class ListCommand extends ClientCommand {
         ListOptions options = new ListOptions(prefix, cursor(), limit == null ? 0 : limit, values, target().timeout());
         KeyPrinter printer = printer();
         askMore((session, client) -> {
-            String next = KeyPages.each(session, client, options, entries -> print(printer.lines(entries)));
+            String next = KeyPages.each(session, client, options, page -> print(printer.lines(page.entries())));
             print(printer.end(next));
         });
     }

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
                     + " Its exit status is passed on; 4 also says that somebody else holds the lock."
         },
         footer = {
+            "%nThe command does not get KVORUM_TOKEN. If it needs the account too, use KVORUM_TOKEN_FILE.",
             "%nExamples:",
             "  kvorum lock migration -- ./migrate.sh",
             "  kvorum lock report --wait 0 -- make report"

@@ -114,6 +114,11 @@ public final class Main {
                 .addSubcommand(new ClusterCommand.Ring(console))
                 .addSubcommand(new ClusterCommand.Owners(console))
                 .addSubcommand(new HelpCommand());
+        CommandLine token = new CommandLine(new TokenCommand())
+                .addSubcommand(new TokenCreateCommand(console))
+                .addSubcommand(new TokenCommand.Listing(console))
+                .addSubcommand(new TokenCommand.Revoke(console))
+                .addSubcommand(new HelpCommand());
         CommandLine root = new CommandLine(new Root())
                 .addSubcommand(new ServerCommand(console, launcher))
                 .addSubcommand(new PutCommand(console))
@@ -128,6 +133,7 @@ public final class Main {
                 .addSubcommand(new BackupCommand(console))
                 .addSubcommand(new RestoreCommand(console))
                 .addSubcommand(cluster)
+                .addSubcommand(token)
                 .addSubcommand(new HealthCommand(console))
                 .addSubcommand(new VersionCommand(console))
                 .addSubcommand(new CompletionCommand(console))

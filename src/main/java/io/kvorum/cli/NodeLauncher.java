@@ -115,8 +115,9 @@ final class NodeLauncher implements ServerLauncher {
                 .onSuccess(node -> {
                     run.started(node);
                     LOG.info(
-                            "Node {} is ready at http://{}, members: {}",
+                            "Node {} is ready at {}://{}, members: {}",
                             config.node().id(),
+                            config.tls().isOn() ? "https" : "http",
                             config.http().advertisedAddress(node.port()),
                             node.memberIds());
                     if (args.stopWhenReady()) {

@@ -1,6 +1,8 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.client.KeyPage;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -35,14 +37,27 @@ final class RestoreCommand extends ClientCommand {
     void execute() {
         askOften(cluster -> FileFailures.named("Restoring", Input.name(file), () -> {
             verify();
-            if (!overwrite && cluster.hasKeys()) {
-                throw new CliException(
-                        Exit.CONFLICT,
-                        "not_empty",
-                        "The cluster has keys, and nothing was written; --overwrite gives those of the backup its values");
+            if (!overwrite) {
+                requireEmpty(cluster.firstKey());
             }
             restore(cluster);
         }));
+    }
+
+    private static void requireEmpty(KeyPage first) {
+        if (!first.entries().isEmpty()) {
+            throw new CliException(
+                    Exit.CONFLICT,
+                    "not_empty",
+                    "The cluster has keys, and nothing was written; --overwrite gives those of the backup its values");
+        }
+        if (first.partial()) {
+            throw new CliException(
+                    Exit.ERROR,
+                    FailureCode.FORBIDDEN.code(),
+                    "This account may read only some keys, so it cannot tell that the cluster has none, and nothing was written."
+                            + " Use one made with --read '' --write '', or --overwrite");
+        }
     }
 
     private void verify() throws IOException {

@@ -86,6 +86,10 @@ final class Settling {
         return behind.isEmpty();
     }
 
+    boolean isSilent(String id) {
+        return behind.get(id) == Stage.SILENT;
+    }
+
     /** Whether there is more to tell than that some keys have arrived. */
     boolean differsFrom(Settling beforeOrNull) {
         return beforeOrNull == null || !behind.equals(beforeOrNull.behind);

@@ -2,6 +2,8 @@ package io.kvorum.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -28,7 +30,17 @@ final class Slips {
 
     private static final List<String> PORT = List.of("--port", "-p");
 
+    private static final Pattern SECRET_FLAG = Pattern.compile(
+            "(?i)--?(t|to|tok|toke|([a-z]+-)?token(?!-file$).*|bearer|jwt|auth|authorization|password|secret|api-key)");
+
     private Slips() {}
+
+    /** Whether a flag is among the words by which other programs take a secret. */
+    static boolean passesSecret(String[] args) {
+        return Stream.of(args)
+                .takeWhile(word -> !word.equals("--"))
+                .anyMatch(word -> SECRET_FLAG.matcher(word.split("=", 2)[0]).matches());
+    }
 
     /** A part of a sentence that begins with a semicolon, empty text when nothing comes to mind. */
     static String hint(UnmatchedArgumentException e) {
@@ -39,6 +51,11 @@ final class Slips {
             String value = option.length > 1 ? option[1] : unmatched.size() > 1 ? unmatched.get(1) : "";
             String port = value.matches("[0-9]{1,5}") ? value : "8081";
             return meant(command.getCommandName().equals("server") ? "--addr :" + port : "--server localhost:" + port);
+        }
+        if (option[0].equals(KeySpelling.OPTION)
+                && command.getCommandSpec().findOption("--cert") != null
+                && command.getCommandSpec().findOption("--cert").getValue() != null) {
+            return meant("--cert-key");
         }
         if (command.getParent() == null && COMMANDS.containsKey(option[0])) {
             return meant(COMMANDS.get(option[0]));

@@ -1,9 +1,12 @@
 package io.kvorum.cli;
 
+import io.kvorum.client.Credentials;
 import io.kvorum.client.KvClientOptions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -11,7 +14,7 @@ import picocli.CommandLine.Spec;
 
 /** Which nodes a client command asks, and for how long. */
 final class Target {
-    private static final String DEFAULT_SERVER = "http://localhost:8080";
+    private static final String DEFAULT_SERVER = "localhost:8080";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -29,17 +32,45 @@ final class Target {
             description = "Deadline for the whole request, failover included (default 5000).")
     private Integer timeoutMs;
 
-    /** The client's options. */
+    @Mixin
+    private final CredentialOptions credentials = new CredentialOptions();
+
+    private KvClientOptions known;
+
+    /** The client's options. They are made once, for that may empty a pipe and print warnings. */
     KvClientOptions options(Console console) {
+        if (known == null) {
+            known = read(console);
+        }
+        return known;
+    }
+
+    private KvClientOptions read(Console console) {
         String variable = console.env().getOrDefault("KVORUM_SERVER", "");
-        String text = server != null ? server : variable.isBlank() ? DEFAULT_SERVER : variable;
+        Credentials given = credentials(console);
+        String local = (given.impliesTls() ? "https://" : "http://") + DEFAULT_SERVER;
+        String text = server != null ? server : variable.isBlank() ? local : variable;
+        // Before the split, which would tear a password with a comma from its @.
+        if (Pattern.compile("(^|,|://)[^/]*@").matcher(text).find()) {
+            throw usage("The address of a node takes no user and password. " + CredentialOptions.HOW_TO_PASS);
+        }
         List<String> endpoints = Arrays.stream(text.split(",", -1))
                 .map(String::strip)
                 .filter(endpoint -> !endpoint.isEmpty())
                 .toList();
         try {
-            KvClientOptions options = KvClientOptions.of(endpoints);
+            KvClientOptions options = KvClientOptions.of(endpoints).credentials(given);
             return timeoutMs == null ? options : options.timeout(timeout());
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    private Credentials credentials(Console console) {
+        try {
+            return credentials
+                    .addTo(KvClientOptions.of(DEFAULT_SERVER), console)
+                    .credentials();
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }

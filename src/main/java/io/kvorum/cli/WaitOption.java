@@ -1,20 +1,27 @@
 package io.kvorum.cli;
 
+import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -28,6 +35,12 @@ final class WaitOption {
 
     /** A member that takes longer is asked again: the others' answers are worth telling meanwhile. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final Set<FailureCode> REFUSALS = Set.of(
+            FailureCode.UNAUTHENTICATED,
+            FailureCode.FORBIDDEN,
+            FailureCode.TOO_MANY_FAILED_LOGINS,
+            FailureCode.FOREIGN_HOST);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -75,6 +88,7 @@ final class WaitOption {
                     tell(console, "every member holds its keys; " + safe);
                     return;
                 }
+                members.requireAccess(now);
                 if (deadline.isComplete()) {
                     throw new CliException(
                             Exit.UNAVAILABLE,
@@ -103,6 +117,9 @@ final class WaitOption {
         private final RawClient anyServer;
         private final Map<String, RawClient> clients = new HashMap<>();
         private JsonObject list;
+
+        /** By address, why the last look brought no health. */
+        private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
         Members(Vertx vertx, KvClientOptions servers, JsonObject list) {
             this.vertx = vertx;
@@ -136,10 +153,12 @@ final class WaitOption {
             }
             Map<String, JsonObject> healths = new HashMap<>();
             List<Future<?>> answers = new ArrayList<>();
+            failures.clear();
             for (String address : addresses) {
                 answers.add(client(address)
                         .health()
                         .onSuccess(health -> healths.put(health.getString("id"), health))
+                        .onFailure(failure -> failures.put(address, failure))
                         .otherwiseEmpty());
             }
             return Future.all(answers).map(all -> healths);
@@ -148,7 +167,52 @@ final class WaitOption {
         private RawClient client(String address) {
             return clients.computeIfAbsent(
                     address,
-                    one -> RawClient.http(vertx, KvClientOptions.of(one).timeout(PATIENCE)));
+                    one -> RawClient.http(
+                            vertx,
+                            KvClientOptions.of(endpoints(one))
+                                    .credentials(servers.credentials())
+                                    .timeout(PATIENCE)));
+        }
+
+        /** The list of members has no schemes, so that of the servers holds. */
+        private List<String> endpoints(String address) {
+            if (servers.endpoints().contains(address)) {
+                return List.of(address);
+            }
+            boolean isTls = servers.endpoints().stream()
+                    .anyMatch(server -> server.contains("://")
+                            ? server.toLowerCase(Locale.ROOT).startsWith("https:")
+                            : servers.credentials().impliesTls());
+            if (!isTls) {
+                return List.of("http://" + address);
+            }
+            // Members may be plain behind a proxy that ends TLS. But a token that was given for https never goes
+            // without.
+            return servers.credentials().namesAccount()
+                    ? List.of("https://" + address)
+                    : List.of("https://" + address, "http://" + address);
+        }
+
+        /** Waiting does not mend a refusal, and each further question would be another failed login. */
+        void requireAccess(Settling now) {
+            for (Object entry : list.getJsonArray("nodes", new JsonArray())) {
+                JsonObject member = (JsonObject) entry;
+                if (now.isSilent(member.getString("id"))
+                        && failures.get(member.getString("address")) instanceof KvClientException failure
+                        && isLasting(failure)) {
+                    throw new CliException(
+                            Failures.exitStatus(failure),
+                            Failures.name(failure),
+                            "The change is made, but " + member.getString("id") + " cannot be asked how far it is: "
+                                    + failure.detail());
+                }
+            }
+        }
+
+        private static boolean isLasting(KvClientException failure) {
+            return failure.code().filter(REFUSALS::contains).isPresent()
+                    || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                            .anyMatch(CertificateException.class::isInstance);
         }
     }
 }

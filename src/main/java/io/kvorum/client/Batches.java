@@ -23,6 +23,9 @@ final class Batches {
     private final List<BatchRequest> requests;
     private final BatchOutcome[] outcomes;
 
+    /** Once the login has failed, each further part would count as another failed one. */
+    private KvClientException failedLogin;
+
     /** Asks a node. */
     @FunctionalInterface
     interface Transport {
@@ -104,6 +107,9 @@ final class Batches {
 
     /** Yields whether there is any sense in sending more. */
     private Future<Boolean> send(List<Integer> part) {
+        if (failedLogin != null) {
+            return failed(part, failedLogin);
+        }
         if (transport == null) {
             return oneByOne(part, 0);
         }
@@ -136,6 +142,9 @@ final class Batches {
 
     private Future<Boolean> failed(List<Integer> part, KvClientException failure) {
         FailureCode code = failure.code().orElse(null);
+        if (code == FailureCode.UNAUTHENTICATED || code == FailureCode.TOO_MANY_FAILED_LOGINS) {
+            failedLogin = failure;
+        }
         if (code == FailureCode.NO_SUCH_ROUTE) {
             // A node of an earlier version.
             return oneByOne(part, 0);

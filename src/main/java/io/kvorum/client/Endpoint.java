@@ -21,8 +21,13 @@ record Endpoint(boolean ssl, String host, int port, String prefix) {
      * @throws IllegalArgumentException saying what an endpoint looks like
      */
     static Endpoint parse(String text) {
+        return parse(text, false);
+    }
+
+    /** @param impliesTls whether {@code host:port} means https */
+    static Endpoint parse(String text, boolean impliesTls) {
         try {
-            URI uri = new URI(text.contains("://") ? text : "http://" + text);
+            URI uri = new URI(text.contains("://") ? text : (impliesTls ? "https://" : "http://") + text);
             boolean ssl = "https".equalsIgnoreCase(uri.getScheme());
             boolean known = ssl || "http".equalsIgnoreCase(uri.getScheme());
             boolean plain = uri.getRawUserInfo() == null && uri.getRawQuery() == null && uri.getRawFragment() == null;
@@ -50,7 +55,13 @@ record Endpoint(boolean ssl, String host, int port, String prefix) {
 
     private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException(
-                "An endpoint looks like localhost:8080 or http://localhost:8080, found \"" + text + "\"");
+                "An endpoint looks like localhost:8080 or http://localhost:8080, found \"" + withoutSecrets(text) + "\""
+                        + (text.contains("@") ? "; Kvorum takes a token, not a user and password" : ""));
+    }
+
+    /** Without the parts of a URL where people put passwords and tokens. */
+    static String withoutSecrets(String text) {
+        return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).+", "$1***");
     }
 
     @Override

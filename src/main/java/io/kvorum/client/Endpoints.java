@@ -34,8 +34,10 @@ final class Endpoints {
     private record Trouble(int failures, long countedNanos, long untilNanos) {}
 
     Endpoints(KvClientOptions options, LongSupplier nanoTime) {
-        this.configured =
-                options.endpoints().stream().map(Endpoint::parse).distinct().toList();
+        this.configured = options.endpoints().stream()
+                .map(text -> Endpoint.parse(text, options.credentials().impliesTls()))
+                .distinct()
+                .toList();
         this.backoffMillis = options.backoff().toMillis();
         this.nanoTime = nanoTime;
     }

@@ -144,8 +144,10 @@ final class EventBusKvClient implements KvClient {
 
     private static KvClientException noReply(String address, boolean write, Throwable failure) {
         if (failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
-            return new UnavailableException(
-                    Failure.of(FailureCode.UNAVAILABLE, "No node listens on " + address + " in this Vert.x"));
+            return new UnavailableException(Failure.of(
+                    FailureCode.UNAVAILABLE,
+                    "No node listens on " + address
+                            + " in this Vert.x. A node with access.bus=false has no such address: use KvClient.http"));
         }
         return notDone(write, address + ": " + failure.getMessage(), failure);
     }

@@ -38,8 +38,13 @@ record HttpCall<T>(
      * An answer with its whole body.
      *
      * @param etag the header as it came; null when there is none
+     * @param partial whether the caller's rights narrowed a list
      */
-    record Answer(int status, Buffer body, String requestId, String etag) {
+    record Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
+        Answer(int status, Buffer body, String requestId, String etag) {
+            this(status, body, requestId, etag, false);
+        }
+
         /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */
         JsonObject tagged() {
             String tag = Conditions.etagOf(etag);

@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.failure.FailureCode;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -47,6 +48,12 @@ final class HttpExchange<T> {
     /** The last refusal by a node, which says more than that another one could not be reached. */
     private KvClientException refusal;
 
+    /** The last handshake that failed. */
+    private Throwable handshake;
+
+    /** Null unless the request had to wait for its token. */
+    private Promise<Void> renewal;
+
     HttpExchange(
             HttpTransport transport,
             HttpCall<T> call,
@@ -70,7 +77,25 @@ final class HttpExchange<T> {
         if (!transport.endpoints().isInTrouble(left.peek())) {
             transport.askRested();
         }
-        next();
+        if (transport.authorization().isStale()) {
+            awaitToken();
+        } else {
+            next();
+        }
+    }
+
+    private void awaitToken() {
+        Context context = transport.vertx().getOrCreateContext();
+        renewal = Promise.promise();
+        renewal.future()
+                .onComplete(renewed -> context.runOnContext(back -> ifCurrent(0, () -> {
+                    if (renewed.succeeded()) {
+                        next();
+                    } else {
+                        fail(unavailable("Nothing was sent. " + renewed.cause().getMessage()));
+                    }
+                })));
+        transport.authorization().renew(renewal);
     }
 
     private void next() {
@@ -127,6 +152,10 @@ final class HttpExchange<T> {
                 .setURI(call.uri(endpoint, nodeDeadline))
                 .setConnectTimeout(share);
         options.putHeader("X-Request-Id", requestId);
+        String authorization = transport.authorization().header();
+        if (authorization != null) {
+            options.putHeader("Authorization", authorization);
+        }
         call.headers().forEach(options::putHeader);
         return options;
     }
@@ -167,13 +196,20 @@ final class HttpExchange<T> {
         });
         String id = response.getHeader("X-Request-Id");
         response.endHandler(v -> whole.tryComplete(new HttpCall.Answer(
-                response.statusCode(), body, id != null ? id : requestId, response.getHeader("ETag"))));
+                response.statusCode(),
+                body,
+                id != null ? id : requestId,
+                response.getHeader("ETag"),
+                "true".equals(response.getHeader("X-Kvorum-Partial")))));
         return whole.future();
     }
 
     private void answered(HttpCall.Answer answer) {
         cancelAttemptTimer();
         transport.endpoints().answered(endpoint);
+        if (answer.status() == FailureCode.UNAUTHENTICATED.status()) {
+            transport.authorization().refused();
+        }
         if (answer.status() >= 500) {
             KvClientException failure = answer.failure(call.write());
             if (failure instanceof UnavailableException) {
@@ -196,13 +232,22 @@ final class HttpExchange<T> {
     /** Nothing was sent. */
     private void unreachable(Throwable failure) {
         transport.endpoints().failed(endpoint, attemptNanos);
-        troubles.add(endpoint + ": " + reason(failure));
+        if (Handshakes.failed(failure)) {
+            handshake = failure;
+            troubles.add(endpoint + ": " + Handshakes.explain(endpoint, failure));
+        } else {
+            troubles.add(endpoint + ": " + reason(failure));
+        }
         next();
     }
 
     /** The request was sent and no usable answer came. */
     private void unanswered(Throwable failure) {
         cancelAttemptTimer();
+        if (Handshakes.refusedOurCertificate(failure)) {
+            unreachable(failure);
+            return;
+        }
         transport.endpoints().failed(endpoint, attemptNanos);
         if (call.write()) {
             fail(unknown(endpoint + ": " + reason(failure), failure));
@@ -217,6 +262,11 @@ final class HttpExchange<T> {
     private void deadlinePassed() {
         deadlineTimer = -1;
         String limit = "no answer within " + timeoutMillis + " ms";
+        if (attempt == 0) {
+            transport.authorization().forget(renewal);
+            fail(unavailable("Nothing was sent. The token's supplier or file gave " + limit));
+            return;
+        }
         transport.endpoints().failed(endpoint, attemptNanos);
         HttpClientRequest abandoned = sent;
         if (call.write() && abandoned != null) {
@@ -232,7 +282,8 @@ final class HttpExchange<T> {
 
     private KvClientException unavailable(String sentence) {
         return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, sentence + String.join("; ", troubles))
-                .from(requestId));
+                .from(requestId)
+                .because(handshake));
     }
 
     private KvClientException unknown(String what, Throwable cause) {

@@ -241,14 +241,13 @@ final class HttpKvClient implements KvClient {
             }
             Duration patience = options.timeout() != null ? options.timeout() : otherwise;
             return Insistence.ask(
-                    transport.vertx(),
-                    patience,
-                    left -> ask(
-                            query,
-                            options.timeout(),
-                            left,
-                            answer -> Answers.page(answer.json(), Documents.spelt(answer.body()))));
+                    transport.vertx(), patience, left -> ask(query, options.timeout(), left, HttpKvClient::page));
         });
+    }
+
+    private static KeyPage page(HttpCall.Answer answer) {
+        KeyPage page = Answers.page(answer.json(), Documents.spelt(answer.body()));
+        return new KeyPage(page.entries(), page.next(), answer.partial());
     }
 
     @Override

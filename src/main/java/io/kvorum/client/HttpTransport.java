@@ -7,7 +7,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -38,13 +37,15 @@ final class HttpTransport {
     private final HttpClient http;
     private final Connector connector;
     private final Endpoints endpoints;
+    private final Authorization authorization;
 
     HttpTransport(Vertx vertx, KvClientOptions options) {
         this.vertx = vertx;
         this.options = options;
         this.endpoints = new Endpoints(options, HttpTransport::nanoTime);
+        this.authorization = new Authorization(options.credentials(), HttpTransport::nanoTime);
         this.http = vertx.createHttpClient(
-                new HttpClientOptions()
+                ClientTls.options(vertx, options.credentials())
                         .setConnectTimeout(
                                 (int) Math.min(options.connectTimeout().toMillis(), Integer.MAX_VALUE))
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
@@ -143,6 +144,10 @@ final class HttpTransport {
     /** A request to one endpoint, once it has a connection. */
     Future<HttpClientRequest> request(RequestOptions question) {
         return connector.request(question);
+    }
+
+    Authorization authorization() {
+        return authorization;
     }
 
     Endpoints endpoints() {

@@ -1,14 +1,17 @@
 package io.kvorum.client;
 
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
- * Where the nodes are and how patient the client is. Each setter returns a changed copy.
+ * Where the nodes are, who the client is and how patient. Each setter returns a changed copy.
  *
  * @param endpoints {@code host:port}, {@code http://host:port} or {@code https://host:port}, optionally with a path
- *     prefix; tried in this order
+ *     prefix; tried in this order. The first form means https when there are authorities or a certificate
  * @param timeout for a whole request whose options name none, failover included; 5 s. Longer than a node's own default
  *     of 2 s, so that the node's answer, which says more than silence, arrives first
  * @param connectTimeout for opening one connection; 1 s
@@ -16,6 +19,7 @@ import java.util.List;
  * @param connections pool size for each endpoint; 32
  * @param waitQueue requests that may wait for a connection of one endpoint before more are refused; 1000
  * @param maxAnswerBytes longest answer accepted; 128 MiB
+ * @param credentials whom the client trusts and who it is; none
  */
 public record KvClientOptions(
         List<String> endpoints,
@@ -24,11 +28,13 @@ public record KvClientOptions(
         Duration backoff,
         int connections,
         int waitQueue,
-        int maxAnswerBytes) {
+        int maxAnswerBytes,
+        Credentials credentials) {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     /** @throws IllegalArgumentException when an endpoint is malformed, there is none, or a limit is below 1 */
     public KvClientOptions {
+        Objects.requireNonNull(credentials, "credentials");
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("The client needs at least one endpoint");
@@ -41,6 +47,18 @@ public record KvClientOptions(
             throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes are at least 1, found "
                     + connections + ", " + waitQueue + ", " + maxAnswerBytes);
         }
+    }
+
+    /** Without credentials. */
+    public KvClientOptions(
+            List<String> endpoints,
+            Duration timeout,
+            Duration connectTimeout,
+            Duration backoff,
+            int connections,
+            int waitQueue,
+            int maxAnswerBytes) {
+        this(endpoints, timeout, connectTimeout, backoff, connections, waitQueue, maxAnswerBytes, Credentials.NONE);
     }
 
     /** These endpoints and every default. */
@@ -66,7 +84,8 @@ public record KvClientOptions(
 
     /**
      * All options: {@code endpoints}, {@code timeoutMs}, {@code connectTimeoutMs}, {@code backoffMs}, {@code connections}, {@code
-     * waitQueue} and {@code maxAnswerBytes}.
+     * waitQueue} and {@code maxAnswerBytes}. Where they are set, also {@code tlsAuthoritiesFile}, {@code tlsCertificateFile}, {@code
+     * tlsKeyFile} and {@code tokenFile}. A token or its supplier is left out, although {@link #fromJson} takes {@code token}.
      */
     public JsonObject toJson() {
         return OptionsJson.write(this);
@@ -74,32 +93,77 @@ public record KvClientOptions(
 
     /** The deadline of requests whose options name none. */
     public KvClientOptions timeout(Duration limit) {
-        return new KvClientOptions(endpoints, limit, connectTimeout, backoff, connections, waitQueue, maxAnswerBytes);
+        return new KvClientOptions(
+                endpoints, limit, connectTimeout, backoff, connections, waitQueue, maxAnswerBytes, credentials);
     }
 
     /** The patience with opening a connection. */
     public KvClientOptions connectTimeout(Duration limit) {
-        return new KvClientOptions(endpoints, timeout, limit, backoff, connections, waitQueue, maxAnswerBytes);
+        return new KvClientOptions(
+                endpoints, timeout, limit, backoff, connections, waitQueue, maxAnswerBytes, credentials);
     }
 
     /** How long an endpoint that failed once is tried last. */
     public KvClientOptions backoff(Duration first) {
-        return new KvClientOptions(endpoints, timeout, connectTimeout, first, connections, waitQueue, maxAnswerBytes);
+        return new KvClientOptions(
+                endpoints, timeout, connectTimeout, first, connections, waitQueue, maxAnswerBytes, credentials);
     }
 
     /** Connections for each endpoint. */
     public KvClientOptions connections(int most) {
-        return new KvClientOptions(endpoints, timeout, connectTimeout, backoff, most, waitQueue, maxAnswerBytes);
+        return new KvClientOptions(
+                endpoints, timeout, connectTimeout, backoff, most, waitQueue, maxAnswerBytes, credentials);
     }
 
     /** Requests that may wait for a connection of one endpoint. */
     public KvClientOptions waitQueue(int most) {
-        return new KvClientOptions(endpoints, timeout, connectTimeout, backoff, connections, most, maxAnswerBytes);
+        return new KvClientOptions(
+                endpoints, timeout, connectTimeout, backoff, connections, most, maxAnswerBytes, credentials);
     }
 
     /** Longest answer accepted, in bytes. */
     public KvClientOptions maxAnswerBytes(int most) {
-        return new KvClientOptions(endpoints, timeout, connectTimeout, backoff, connections, waitQueue, most);
+        return new KvClientOptions(
+                endpoints, timeout, connectTimeout, backoff, connections, waitQueue, most, credentials);
+    }
+
+    /** Trusts the authorities of this PEM file, in place of the JDK's. It is read when a client is made. */
+    public KvClientOptions authorities(Path file) {
+        return credentials(credentials.withAuthorities(Objects.requireNonNull(file, "file")));
+    }
+
+    /** Shows this certificate to the nodes. Both files are PEM, the key without a passphrase. They are read when a client is made. */
+    public KvClientOptions certificate(Path file, Path keyFile) {
+        return credentials(credentials.withCertificate(Objects.requireNonNull(file, "file"), keyFile));
+    }
+
+    /**
+     * Sends this bearer token, in place of any that was set before.
+     *
+     * @throws IllegalArgumentException when it is empty or unfit for a header
+     */
+    public KvClientOptions token(String secret) {
+        return tokenSupplier(new Token(secret));
+    }
+
+    /** Sends the token in this file. It is read when a client is made, and then as often as a {@link #tokenSupplier} is asked. */
+    public KvClientOptions tokenFile(Path file) {
+        return credentials(credentials.withToken(Objects.requireNonNull(file, "file"), null));
+    }
+
+    /**
+     * Sends a token that gets renewed. The supplier is asked before a request when its last answer is a second old or was refused, so it
+     * should keep its token until that nears its end. It runs on a thread of the client's and may block; requests wait meanwhile. When
+     * it throws, the last token stays in use.
+     */
+    public KvClientOptions tokenSupplier(Supplier<String> supplier) {
+        return credentials(credentials.withToken(null, Objects.requireNonNull(supplier, "supplier")));
+    }
+
+    /** The credentials of other options. */
+    public KvClientOptions credentials(Credentials all) {
+        return new KvClientOptions(
+                endpoints, timeout, connectTimeout, backoff, connections, waitQueue, maxAnswerBytes, all);
     }
 
     /** A timeout is null (a default applies) or at least 1 ms. */

@@ -23,7 +23,12 @@ public final class KvConnection implements AutoCloseable {
     KvConnection(KvClientOptions options) {
         this.timeout = options.timeout();
         this.own = new OwnVertx();
-        this.client = KvClient.http(own.vertx(), options);
+        try {
+            this.client = KvClient.http(own.vertx(), options);
+        } catch (IllegalArgumentException unusableFile) {
+            own.vertx().close();
+            throw unusableFile;
+        }
     }
 
     /** See {@link KvClient#get(String)}. */

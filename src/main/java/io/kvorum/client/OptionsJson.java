@@ -6,6 +6,7 @@ import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,30 +21,33 @@ final class OptionsJson {
     private static final String CONNECTIONS = "connections";
     private static final String WAIT_QUEUE = "waitQueue";
     private static final String MAX_ANSWER_BYTES = "maxAnswerBytes";
+    private static final String AUTHORITIES = "tlsAuthoritiesFile";
+    private static final String CERTIFICATE = "tlsCertificateFile";
+    private static final String KEY = "tlsKeyFile";
+    private static final String TOKEN_FILE = "tokenFile";
+    private static final String TOKEN = "token";
 
     private static final JsonShape SHAPE = new JsonShape(
             "The client's options",
             "{\"endpoints\": [\"localhost:8080\"]}",
-            Map.of(
-                    ENDPOINTS,
-                    Kind.TEXT,
-                    TIMEOUT,
-                    Kind.NUMBER,
-                    CONNECT_TIMEOUT,
-                    Kind.NUMBER,
-                    BACKOFF,
-                    Kind.NUMBER,
-                    CONNECTIONS,
-                    Kind.NUMBER,
-                    WAIT_QUEUE,
-                    Kind.NUMBER,
-                    MAX_ANSWER_BYTES,
-                    Kind.NUMBER));
+            Map.ofEntries(
+                    Map.entry(ENDPOINTS, Kind.TEXT),
+                    Map.entry(AUTHORITIES, Kind.TEXT),
+                    Map.entry(CERTIFICATE, Kind.TEXT),
+                    Map.entry(KEY, Kind.TEXT),
+                    Map.entry(TOKEN_FILE, Kind.TEXT),
+                    Map.entry(TOKEN, Kind.TEXT),
+                    Map.entry(TIMEOUT, Kind.NUMBER),
+                    Map.entry(CONNECT_TIMEOUT, Kind.NUMBER),
+                    Map.entry(BACKOFF, Kind.NUMBER),
+                    Map.entry(CONNECTIONS, Kind.NUMBER),
+                    Map.entry(WAIT_QUEUE, Kind.NUMBER),
+                    Map.entry(MAX_ANSWER_BYTES, Kind.NUMBER)));
 
     private OptionsJson() {}
 
     static JsonObject write(KvClientOptions options) {
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put(ENDPOINTS, new JsonArray(options.endpoints()))
                 .put(TIMEOUT, options.timeout().toMillis())
                 .put(CONNECT_TIMEOUT, options.connectTimeout().toMillis())
@@ -51,6 +55,18 @@ final class OptionsJson {
                 .put(CONNECTIONS, options.connections())
                 .put(WAIT_QUEUE, options.waitQueue())
                 .put(MAX_ANSWER_BYTES, options.maxAnswerBytes());
+        Credentials credentials = options.credentials();
+        putIfSet(json, AUTHORITIES, credentials.authorities());
+        putIfSet(json, CERTIFICATE, credentials.certificate());
+        putIfSet(json, KEY, credentials.key());
+        putIfSet(json, TOKEN_FILE, credentials.tokenFile());
+        return json;
+    }
+
+    private static void putIfSet(JsonObject json, String name, Path file) {
+        if (file != null) {
+            json.put(name, file.toString());
+        }
     }
 
     /** @throws IllegalArgumentException when a member is unknown or not as it must be */
@@ -71,14 +87,31 @@ final class OptionsJson {
                 duration(said, BACKOFF, defaults.backoff()),
                 count(said, CONNECTIONS, defaults.connections()),
                 count(said, WAIT_QUEUE, defaults.waitQueue()),
-                count(said, MAX_ANSWER_BYTES, defaults.maxAnswerBytes()));
+                count(said, MAX_ANSWER_BYTES, defaults.maxAnswerBytes()),
+                new Credentials(
+                        file(said, AUTHORITIES),
+                        file(said, CERTIFICATE),
+                        file(said, KEY),
+                        file(said, TOKEN_FILE),
+                        said.has(TOKEN) ? new Token(said.text(TOKEN)) : null));
+    }
+
+    private static Path file(JsonFields said, String name) {
+        if (!said.has(name)) {
+            return null;
+        }
+        String text = said.text(name);
+        if (text.isBlank() || text.contains("-----BEGIN") || text.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("\"" + name + "\" must be the path of a file, not what the file holds");
+        }
+        return Path.of(text);
     }
 
     private static List<String> endpoints(JsonObject json) {
         Object found = json.getValue(ENDPOINTS);
         if (!(found instanceof JsonArray listed) || !listed.stream().allMatch(String.class::isInstance)) {
             throw new IllegalArgumentException("The client's options need \"" + ENDPOINTS + "\", a list of texts as in "
-                    + SHAPE.example() + ", found " + found);
+                    + SHAPE.example() + ", found " + Endpoint.withoutSecrets(String.valueOf(found)));
         }
         return listed.stream().map(String.class::cast).toList();
     }

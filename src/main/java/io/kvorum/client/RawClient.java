@@ -81,6 +81,18 @@ public final class RawClient {
      * @param after the {@code next} of the page before, null for the first page
      */
     public Future<String> list(String prefix, String after, int limit) {
+        return page(prefix, after, limit).map(Page::json);
+    }
+
+    /**
+     * A page as the node wrote it.
+     *
+     * @param partial see {@link KeyPage#partial()}
+     */
+    public record Page(String json, boolean partial) {}
+
+    /** As {@link #list}, and tells whether rights have narrowed it. */
+    public Future<Page> page(String prefix, String after, int limit) {
         return Requests.guarded(() -> {
             Map<String, String> query = new LinkedHashMap<>();
             query.put("values", "true");
@@ -97,7 +109,7 @@ public final class RawClient {
                             Map.of("Accept", "application/json"),
                             null,
                             false,
-                            ok(false, answer -> answer.body().toString())),
+                            ok(false, answer -> new Page(answer.body().toString(), answer.partial()))),
                     null);
         });
     }

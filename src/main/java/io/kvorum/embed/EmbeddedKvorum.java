@@ -43,7 +43,10 @@ public final class EmbeddedKvorum {
         return Node.start(vertx, config, false).map(node -> new EmbeddedKvorum(node, KvClient.eventBus(vertx, id), id));
     }
 
-    /** A client of this node over the event bus; shared, closed with the node. */
+    /**
+     * A client of this node over the event bus, where no account is asked for; shared, closed with the node. With {@code
+     * access.bus=false} its requests fail and say so.
+     */
     public KvClient client() {
         return client;
     }

@@ -1,0 +1,93 @@
+package io.kvorum.cli;
+
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.runtime.NamedFile;
+import java.nio.file.Files;
+import picocli.CommandLine.Option;
+
+/** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
+final class CredentialOptions {
+    static final String TOKEN_VARIABLE = "KVORUM_TOKEN";
+    static final String HOW_TO_PASS = "Pass a token by --token-file FILE or in the variable " + TOKEN_VARIABLE;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "Trust these authorities, PEM; host:port then means https (env KVORUM_CACERT).")
+    private String authorities;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate, PEM (env KVORUM_CERT).")
+    private String certificate;
+
+    // --key names a key of the store.
+    @Option(names = "--cert-key", paramLabel = "FILE", description = "Its private key, PEM (env KVORUM_KEY).")
+    private String key;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Holds the token (env KVORUM_TOKEN_FILE, or the token itself in " + TOKEN_VARIABLE + ").")
+    private String tokenFile;
+
+    /**
+     * Adds what flags and variables say, and warns of files that others can get at.
+     *
+     * @throws IllegalArgumentException when they are of no use
+     */
+    KvClientOptions addTo(KvClientOptions options, Console console) {
+        NamedFile trusted = file(console, "--cacert", authorities, "KVORUM_CACERT", false);
+        NamedFile own = file(console, "--cert", certificate, "KVORUM_CERT", false);
+        NamedFile ownKey = file(console, "--cert-key", key, "KVORUM_KEY", true);
+        if ((own == null) != (ownKey == null)) {
+            throw new IllegalArgumentException(
+                    "A client certificate needs both --cert and --cert-key, or KVORUM_CERT and KVORUM_KEY");
+        }
+        KvClientOptions trusting = trusted == null ? options : options.authorities(trusted.path());
+        return withToken(own == null ? trusting : trusting.certificate(own.path(), ownKey.path()), console);
+    }
+
+    private KvClientOptions withToken(KvClientOptions options, Console console) {
+        NamedFile file = file(console, "--token-file", tokenFile, "KVORUM_TOKEN_FILE", true);
+        String token = tokenFile != null ? "" : console.env().getOrDefault(TOKEN_VARIABLE, "");
+        if (file == null) {
+            return token.isBlank() ? options : withToken(options, TOKEN_VARIABLE, token);
+        }
+        if (!token.isBlank()) {
+            throw new IllegalArgumentException(
+                    "Both " + TOKEN_VARIABLE + " and " + file.name() + " are set; unset one");
+        }
+        KvClientOptions readOnce = withToken(options, file.name(), file.read());
+        // A pipe can be read only once. A file is followed, because a lock may be held for longer than a JWT lives.
+        return Files.isRegularFile(file.path()) ? options.tokenFile(file.path()) : readOnce;
+    }
+
+    private static KvClientOptions withToken(KvClientOptions options, String source, String token) {
+        try {
+            return options.token(token);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Null when neither the flag nor the variable names one. */
+    private static NamedFile file(Console console, String flag, String given, String variable, boolean isSecret) {
+        String text = given != null ? given : console.env().getOrDefault(variable, "");
+        if (given == null && text.isBlank()) {
+            return null;
+        }
+        String name = given != null ? flag : variable;
+        if (text.isBlank() || text.contains("-----BEGIN")) {
+            throw new IllegalArgumentException(name + " takes the path of a file, not what the file holds");
+        }
+        String path = TypedPath.of(text).toString();
+        NamedFile file = isSecret ? NamedFile.secret(name, path) : NamedFile.open(name, path);
+        if (!Files.isReadable(file.path())) {
+            // Fails, with the name of the flag, which the client does not know.
+            String unused = file.read();
+        }
+        if (Files.isRegularFile(file.path())) {
+            file.exposure().ifPresent(warning -> console.tell("warning: " + warning));
+        }
+        return file;
+    }
+}

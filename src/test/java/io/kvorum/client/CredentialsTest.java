@@ -1,0 +1,270 @@
+package io.kvorum.client;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.recipe.KvSharedData;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.TestAuthority;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tokens and TLS of the client, against servers that do as they are told. */
+class CredentialsTest {
+    private static final String SECRET = "s3cr3t";
+    private static final Instant YESTERDAY = Instant.now().minus(Duration.ofDays(1));
+
+    @TempDir
+    private static Path directory;
+
+    private static Vertx vertx;
+    private static TestAuthority authority;
+
+    private final List<String> heard = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void start() {
+        vertx = Vertx.vertx();
+        authority = new TestAuthority(directory.resolve("ours"));
+    }
+
+    @AfterAll
+    static void stop() {
+        await(vertx.close());
+    }
+
+    private KvClientOptions serve(HttpServerOptions options, FailureCode answer) {
+        HttpServer server = await(vertx.createHttpServer(options)
+                .requestHandler(request -> request.body().onSuccess(body -> {
+                    heard.add(request.getHeader("Authorization"));
+                    request.response()
+                            .setStatusCode(answer.status())
+                            .end(FakeStore.problem(answer).encode());
+                }))
+                .listen(0, "127.0.0.1"));
+        return KvClientOptions.of("127.0.0.1:" + server.actualPort()).timeout(Duration.ofSeconds(30));
+    }
+
+    private KvClientOptions plain(FailureCode answer) {
+        return serve(new HttpServerOptions(), answer);
+    }
+
+    private KvClientOptions tls(TestAuthority.Issued node, String protocol) {
+        return serve(
+                        new HttpServerOptions()
+                                .setSsl(true)
+                                .setEnabledSecureTransportProtocols(Set.of(protocol))
+                                .setClientAuth(ClientAuth.REQUEST)
+                                .setTrustOptions(new PemTrustOptions()
+                                        .addCertPath(authority.file().toString()))
+                                .setKeyCertOptions(new PemKeyCertOptions()
+                                        .setCertPath(node.certificate().toString())
+                                        .setKeyPath(node.key().toString())),
+                        FailureCode.NOT_FOUND)
+                .authorities(authority.file())
+                .token(SECRET);
+    }
+
+    private void isNotSent(KvClientOptions options, String... words) {
+        KvClient client = KvClient.http(vertx, options);
+        // The second finds the endpoint in trouble, and takes another way.
+        for (int i = 0; i < 2; i++) {
+            UnavailableException failure = failure(client.put("k", "v"), UnavailableException.class);
+            assertThat(failure).hasMessageContainingAll(words).hasMessageNotContaining(SECRET);
+        }
+        assertThat(heard).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void a_program_without_vertx_speaks_tls(String protocol) {
+        try (KvConnection connection = KvClient.connect(tls(authority.node("node1"), protocol))) {
+            assertThat(connection.get("k").found()).isFalse();
+        }
+        assertThat(heard).containsExactly("Bearer " + SECRET);
+    }
+
+    @Test
+    void a_failed_handshake_sends_nothing_and_names_cause_and_remedy() {
+        isNotSent(
+                tls(new TestAuthority(directory.resolve("other")).node("node1"), "TLSv1.3"),
+                "no authority",
+                "--cacert");
+        isNotSent(
+                tls(authority.node("far", node -> node.addSanDnsName("far.invalid")), "TLSv1.3"),
+                "is not for 127.0.0.1");
+        isNotSent(
+                tls(
+                        authority.node(
+                                "old", node -> node.addSanIpAddress("127.0.0.1").notAfter(YESTERDAY)),
+                        "TLSv1.3"),
+                "has expired; renew");
+        isNotSent(plain(FailureCode.NOT_FOUND).authorities(authority.file()), "use http://");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void a_write_with_a_refused_certificate_is_not_applied(String protocol) {
+        TestAuthority.Issued old = authority.issue("ann", "ann", client -> client.notAfter(YESTERDAY));
+        isNotSent(
+                tls(authority.node("node1"), protocol).certificate(old.certificate(), old.key()),
+                "client's certificate");
+    }
+
+    @Test
+    void files_of_no_use_are_named_when_the_client_is_made() {
+        KvClientOptions options = plain(FailureCode.NOT_FOUND);
+        TestAuthority.Issued ann = authority.client("ann");
+        for (KvClientOptions bad : List.of(
+                options.authorities(ann.key()),
+                options.certificate(ann.key(), ann.certificate()),
+                options.tokenFile(ann.key()))) {
+            assertThatThrownBy(() -> KvClient.connect(bad))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(ann.key().toString());
+        }
+    }
+
+    @Test
+    void options_keep_their_credentials_and_show_no_token() {
+        KvClientOptions files = KvClientOptions.of("h:1")
+                .tokenFile(Path.of("t"))
+                .authorities(Path.of("a"))
+                .certificate(Path.of("c"), Path.of("k"));
+        KvClientOptions secret = files.token(SECRET + "\r\n");
+        Duration second = Duration.ofSeconds(1);
+
+        assertThat(KvClientOptions.fromJson(files.toJson())).isEqualTo(files);
+        assertThat(KvClientOptions.fromJson(secret.toJson().put("token", SECRET)))
+                .isEqualTo(secret);
+        assertThat(secret + " " + secret.toJson() + secret.credentials().token())
+                .doesNotContain(SECRET);
+        assertThat(files.timeout(second)
+                        .connectTimeout(second)
+                        .backoff(second)
+                        .connections(1)
+                        .waitQueue(1)
+                        .maxAnswerBytes(1)
+                        .credentials())
+                .isEqualTo(files.credentials());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'token':'s3cr3t\\nX: y'",
+                "'token':'Bearer s3cr3t'",
+                "'token':'s3cr3tä'",
+                "'token':' '",
+                "'token':['s3cr3t']",
+                "'token':'s3cr3t','tokenFile':'t'",
+                "'tlsCertificateFile':'c'",
+                "'tlsCertificateFile':'c','tlsKeyFile':'-----BEGIN s3cr3t'",
+                "'endpoints':['https://ann:s3cr3t@h']",
+                "'endpoints':['ann:p@/s3cr3t@h:1 ']",
+                "'endpoints':'ann:s3cr3t@h'",
+                "'endpoints':['h:1?token=s3cr3t']"
+            })
+    void bad_options_are_refused_without_the_secret(String members) {
+        JsonObject json =
+                KvClientOptions.of("h:1").toJson().mergeIn(new JsonObject("{" + members.replace('\'', '"') + "}"));
+        assertThatThrownBy(() -> KvClientOptions.fromJson(json))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining(SECRET);
+    }
+
+    @Test
+    void a_file_is_followed_and_its_last_token_outlives_it() throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "\uFEFFfirst\r\n");
+        KvClient client =
+                KvClient.http(vertx, plain(FailureCode.UNAUTHENTICATED).tokenFile(file));
+        for (String next : List.of("second", "", "")) {
+            failure(client.get("k"), RejectedException.class);
+            Files.writeString(file, next);
+        }
+        assertThat(heard).containsExactly("Bearer first", "Bearer second", "Bearer second");
+    }
+
+    @Test
+    void a_supplied_token_is_good_for_a_second() {
+        ManualClock clock = new ManualClock();
+        Authorization authorization =
+                new Authorization(Credentials.NONE.withToken(null, () -> "at" + clock.nanoTime()), clock::nanoTime);
+        for (int i = 0; i < 2; i++) {
+            assertThat(authorization.isStale()).isTrue();
+            Promise<Void> renewed = Promise.promise();
+            authorization.renew(renewed);
+            await(renewed.future());
+            assertThat(authorization.header()).isEqualTo("Bearer at" + clock.nanoTime());
+            clock.advanceMillis(999);
+            assertThat(authorization.isStale()).isFalse();
+            clock.advanceMillis(1);
+        }
+    }
+
+    @Test
+    void a_supplier_that_fails_or_hangs_sends_nothing() {
+        KvClientOptions options = plain(FailureCode.NOT_FOUND);
+        isNotSent(
+                options.tokenSupplier(() -> {
+                    throw new IllegalStateException(SECRET);
+                }),
+                "supplier threw");
+        isNotSent(options.tokenSupplier(() -> SECRET + "\nX: y"), "one word");
+        CompletableFuture<String> late = new CompletableFuture<>();
+        isNotSent(options.tokenSupplier(late::join).timeout(Duration.ofMillis(5)), "supplier or file gave no answer");
+        late.complete(SECRET);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAUTHENTICATED", "FORBIDDEN", "TOO_MANY_FAILED_LOGINS", "TLS_REQUIRED"})
+    void a_refusal_is_not_tried_again(FailureCode code) {
+        KvClient client = KvClient.http(vertx, plain(code));
+        KvSharedData shared = KvSharedData.create(vertx, client);
+        List<Future<?>> requests = List.of(
+                client.update("k", value -> value),
+                client.count(""),
+                shared.lock("l"),
+                shared.getCounter("c").compose(counter -> counter.incrementAndGet()),
+                shared.getAsyncMap("m").compose(map -> map.put("k", "v")));
+        requests.forEach(request ->
+                assertThat(failure(request, RejectedException.class).code()).contains(code));
+        assertThat(heard).hasSameSizeAs(requests);
+    }
+
+    @Test
+    void a_long_batch_is_one_failed_login() {
+        KvClient client = KvClient.http(vertx, plain(FailureCode.UNAUTHENTICATED));
+        assertThat(await(client.batch(Collections.nCopies(600, BatchRequest.put("k", "v")))))
+                .hasSize(600)
+                .allMatch(outcome -> outcome.failure().status() == 401);
+        assertThat(heard).hasSize(1);
+    }
+}
