@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.Outcome;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,18 @@ class ClusterCommandsTest extends CliTest {
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
                 .endsWith("Conditional writes wait at node1, node-two. Start node3");
+    }
+
+    @Test
+    void status_names_the_nodes_whose_accounts_differ_but_not_silent_ones() {
+        JsonObject status = members.copy();
+        status.getJsonArray("nodes").getJsonObject(0).put("epoch", 1).put("accounts", "0a1b");
+        node.route("GET /cluster/status", 200, status);
+        assertThat(run("cluster", "status").succeeded().lines()).hasSize(3);
+
+        status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
+        node.route("GET /cluster/status", 200, status);
+        assertThat(run("cluster", "status").out()).contains("The accounts differ: 0a1b at node1; none at node-two.");
     }
 
     @Test

@@ -122,7 +122,7 @@ class ConfigErrorsTest {
                 "{\"port\": 8080}             | port        | did you mean \"http.port\"?",
                 "{\"node\": {\"port\": 8080}} | node.port   | did you mean \"http.port\"?",
                 "{\"node\": {\"$schema\": \"x\"}} | node.$schema | one of dataDir, id",
-                "{\"zzzzzzzz\": 1}            | zzzzzzzz    | one of clock, cluster, conflicts, http, limits",
+                "{\"zzzzzzzz\": 1}            | zzzzzzzz    | one of access, clock, cluster, conflicts, http",
                 "{\"cluster\": {\"peers\": [{\"id\": \"a\", \"adress\": \"a:1\", \"address\": \"a:1\"}]}}"
                         + " | cluster.peers[0].adress | did you mean \"address\"?"
             })

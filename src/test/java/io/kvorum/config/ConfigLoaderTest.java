@@ -75,7 +75,7 @@ class ConfigLoaderTest {
         JsonObject other = new JsonObject("""
                 {"node": {"id": "n9", "dataDir": "/d", "zone": "eu-1"},
                  "http": {"host": "::1", "port": 9, "advertised": "kv:99", "idleTimeoutMs": 50000,
-                          "transport": "jdk"},
+                          "transport": "jdk", "hosts": ["a", "b.c"], "origins": ["https://a:1"]},
                  "cluster": {"name": "c", "peers": [{"id": "a", "address": "a:1"}, {"id": "b", "address": "[::2]:2"}],
                              "vnodes": 7, "join": "b:2", "maxLevel": 1},
                  "quorum": {"n": 5, "w": 4, "r": 3, "timeoutMs": 5, "maxTimeoutMs": 6, "peerTimeoutMs": 4},
@@ -85,7 +85,11 @@ class ConfigLoaderTest {
                  "limits": {"keyBytes": 5, "valueBytes": 6, "headerBytes": 2000, "uriBytes": 2000, "siblings": 5,
                             "inFlightRequests": 5, "connections": 6, "batchRecords": 7, "batchBytes": 9000,
                             "hintRecords": 0, "diskReserveBytes": 5000000000},
-                 "log": {"level": "warn", "format": "json", "requests": "errors", "keys": "all"}}
+                 "log": {"level": "warn", "format": "json", "requests": "errors", "keys": "all"},
+                 "tls": {"mode": "required", "certificateFile": "a", "keyFile": "b", "authoritiesFile": "c",
+                         "clientAuthoritiesFile": "d"},
+                 "access": {"accountsFile": "e", "clusterSecretFile": "f", "required": false, "refuseOpen": true, "bus": false},
+                 "jwt": {"keysFile": "g", "issuer": "h", "audience": "i", "rightsClaim": "j"}}
                 """);
         KvorumConfig expected = ConfigLoader.fromJson(other);
         assertThat(expected.toJson()).isEqualTo(other);
@@ -98,7 +102,7 @@ class ConfigLoaderTest {
             JsonObject at = field.section().isEmpty() ? other : other.getJsonObject(field.section());
             String text = field.name().equals("peers")
                     ? "a=a:1, b=[::2]:2"
-                    : at.getValue(field.name()).toString();
+                    : at.getValue(field.name()).toString().replaceAll("[\\[\\]\"]", "");
             env.put(field.env(), text);
             flags.put(field.path(), text);
         }

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocketFactory;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class AccessMatrixTest {
         }
     }
 
+    @Tag("long")
     @Test
     void with_mutual_tls() throws IOException {
         TestAuthority own = new TestAuthority(directory.resolve("own"));

@@ -67,7 +67,8 @@ final class JwtKeys {
         String usual =
                 "RSA".equals(jwk.getString("kty")) ? "RS256" : BY_CURVE.getOrDefault(jwk.getString("crv", ""), "");
         String algorithm = jwk.getString("alg", usual);
-        if (!usual.isEmpty() && ALGORITHMS.contains(algorithm) && "sig".equals(jwk.getString("use", "sig"))) {
+        boolean hasKey = !usual.isEmpty() && (jwk.containsKey("n") || jwk.containsKey("x"));
+        if (hasKey && ALGORITHMS.contains(algorithm) && "sig".equals(jwk.getString("use", "sig"))) {
             JsonObject bare = new JsonObject().put("alg", algorithm).put("use", "sig");
             Stream.of("kty", "crv", "n", "e", "x", "y")
                     .filter(jwk::containsKey)
