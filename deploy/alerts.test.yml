@@ -179,3 +179,29 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1}
             exp_annotations: {summary: kv1 has 10MiB of memory left for records}
+
+  - name: a certificate near its end is told of, and so is a changed file that stays unused
+    interval: 1m
+    input_series:
+      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv1", file="tls.certificateFile"}
+        values: 1209900-60x20
+      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv1", file="tls.authoritiesFile"}
+        values: +Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf
+      - series: kvorum_files_stale{job="kvorum", instance="kv1"}
+        values: 1x20
+      - series: kvorum_files_stale{job="kvorum", instance="kv2"}
+        values: 0x8 1x2 0x8
+    alert_rule_test:
+      - alertname: KvorumCertificateExpires
+        eval_time: 4m
+        exp_alerts: []
+      - alertname: KvorumCertificateExpires
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kvorum, instance: kv1, file: tls.certificateFile}
+            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 has less than 14 days left}
+      - alertname: KvorumFilesStale
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kvorum, instance: kv1}
+            exp_annotations: {summary: "kv1 cannot use a changed file of certificates, accounts or secrets: see its log"}

@@ -87,3 +87,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of memory left for records"
+
+      - alert: KvorumCertificateExpires
+        expr: kvorum_tls_expiry_seconds < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate in {{ $labels.file }} of {{ $labels.instance }} has less than 14 days left"
+
+      - alert: KvorumFilesStale
+        expr: kvorum_files_stale > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a changed file of certificates, accounts or secrets: see its log"

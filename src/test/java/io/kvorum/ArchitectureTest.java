@@ -51,6 +51,7 @@ class ArchitectureTest {
             "config",
             "bus",
             "runtime",
+            "tls",
             "protocol",
             "peer",
             "http",

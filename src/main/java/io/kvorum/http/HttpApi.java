@@ -1,5 +1,7 @@
 package io.kvorum.http;
 
+import io.netty.channel.Channel;
+import java.util.function.Consumer;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.KeyRequests;
 import io.kvorum.bus.NodeBus;
@@ -126,10 +128,13 @@ public final class HttpApi {
     }
 
     /** Sets all handlers of a server that does not listen yet. */
-    public HttpServer attachTo(HttpServer server) {
+    public HttpServer attachTo(HttpServer server) { return attachTo(server, channel -> {}); }
+
+/** The same, with something between HTTP and each socket: TLS. */
+public HttpServer attachTo(HttpServer server, Consumer<Channel> below) {
         return server.requestHandler(router)
                 .invalidRequestHandler(this::refuseUnreadable)
-                .connectionHandler(connections::opened)
+                .connectionHandler(connection -> connections.opened(connection, below))
                 .exceptionHandler(failure -> LOG.debug("A connection failed before its first request", failure));
     }
 

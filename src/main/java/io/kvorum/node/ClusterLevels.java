@@ -56,13 +56,13 @@ final class ClusterLevels implements LevelWatch.Ports {
      * @param zone null when nobody said where it stands
      * @return null while there are members that could not read it
      */
-    static Map<String, String> attributes(Levels levels, String zone) {
+    static Map<String, String> attributes(Levels levels, String zone, boolean speaksTls) {
         if (levels.own().uses() < Level.ATTRIBUTES.number()) {
             return null;
         }
         Map<String, String> attributes = new TreeMap<>();
         attributes.put(MemberEntry.LEVEL, Integer.toString(levels.own().speaks()));
-        attributes.put(MemberEntry.TLS, "no");
+        attributes.put(MemberEntry.TLS, speaksTls ? "yes" : "no");
         if (zone != null) {
             attributes.put(MemberEntry.ZONE, zone);
         }

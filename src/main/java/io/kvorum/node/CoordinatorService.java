@@ -156,7 +156,7 @@ public final class CoordinatorService {
         ownEntry = new OwnEntry(
                 new Member(config.node().id(), address),
                 () -> ClusterLevels.attributes(
-                        levelWatch.levels(), config.node().zone()),
+                        levelWatch.levels(), config.node().zone(), config.tls().isOn()),
                 membership);
         listenToMembers();
         matters = nodeHandlers();

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.tls.NodeCertificates;
 import io.kvorum.access.Audit;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
@@ -43,6 +44,8 @@ final class CoordinatorVerticle extends VerticleBase {
     private final ReplicationMeters meters;
     private final RequestMemory memory;
     private final AccessControl access;
+/** Null without TLS. */
+private final NodeCertificates certificates;
     private HttpWire wire;
     private CoordinatorService.Ports ports;
     private volatile Discovery discovery;
@@ -64,7 +67,7 @@ final class CoordinatorVerticle extends VerticleBase {
             MeterRegistry registry,
             ReplicationMeters meters,
             RequestMemory memory,
-            AccessControl access) {
+            AccessControl access, NodeCertificates certificates) {
         this.config = config;
         this.stored = stored;
         this.address = address;
@@ -74,7 +77,7 @@ final class CoordinatorVerticle extends VerticleBase {
         this.registry = registry;
         this.meters = meters;
         this.memory = memory;
-        this.access = access;
+        this.access = access; this.certificates = certificates;
     }
 
     @Override
@@ -84,7 +87,7 @@ final class CoordinatorVerticle extends VerticleBase {
         VertxScheduler scheduler = new VertxScheduler(vertx, context, clock);
         Names names = new VertxNames(
                 new SystemNames("kvorum-names-" + node, task -> context.runOnContext(now -> task.run())), vertx);
-        wire = NodeOptions.wire(vertx, config, names, clock, scheduler);
+        wire = NodeOptions.wire(vertx, config, certificates, names, clock, scheduler);
         ports = new CoordinatorService.Ports(
                 bus, config.isGuarded() ? guarded(wire) : wire, scheduler, clock, entropy, memory::readBytes);
         discovery = Discovery.of(config, stored, address, view, ports);

@@ -1,5 +1,8 @@
 package io.kvorum.node;
 
+import io.kvorum.http.server.TlsPort;
+import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.tls.NodeCertificates;
 import io.kvorum.config.Address;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
@@ -31,6 +34,8 @@ final class HttpVerticle extends VerticleBase {
     private final TakenCalls taken;
     private final ServerLoad load;
     private final AccessControl access;
+/** Null without TLS. */
+private final NodeCertificates certificates;
     private final String version;
     private HttpApi api;
     private HttpServer server;
@@ -44,7 +49,7 @@ final class HttpVerticle extends VerticleBase {
             NodeView view,
             TakenCalls taken,
             ServerLoad load,
-            AccessControl access,
+            AccessControl access, NodeCertificates certificates,
             String version) {
         this.config = config;
         this.clock = clock;
@@ -53,7 +58,7 @@ final class HttpVerticle extends VerticleBase {
         this.view = view;
         this.taken = taken;
         this.load = load;
-        this.access = access;
+        this.access = access; this.certificates = certificates;
         this.version = version;
     }
 
@@ -77,7 +82,7 @@ final class HttpVerticle extends VerticleBase {
                 load,
                 access,
                 version);
-        server = api.attachTo(vertx.createHttpServer(api.serverOptions()));
+        HttpServer bare = vertx.createHttpServer(api.serverOptions()); server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
         return listenAlone()
                 .onSuccess(listening -> actualPort = listening.actualPort())
                 .recover(failure -> Future.failedFuture(new IOException(
@@ -88,7 +93,9 @@ final class HttpVerticle extends VerticleBase {
                         failure)));
     }
 
-    /**
+    private TlsPort tlsPort() { return new TlsPort(certificates, load, context, new VertxScheduler(vertx, context, clock), registry, (from, why) -> access.audit().refused(from, "code", "tls_handshake", "detail", why)); }
+
+/**
      * Vert.x does not fail the second of two servers at one host and port, it hands out the connections in turn: a key put at
      * one would be looked for at the other. It tells them apart by the host's name, so this one listens under a name that
      * nobody else has, and the system refuses whoever comes second.

@@ -1,5 +1,7 @@
 package io.kvorum.node;
 
+import io.kvorum.access.Audit;
+import io.kvorum.tls.NodeCertificates;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
@@ -57,6 +59,8 @@ public final class Node {
     private final NodeState state = new NodeState(clock);
     private final NodeView view;
     private final AccessControl access;
+/** Null without TLS. */
+private final NodeCertificates certificates;
     private final TakenCalls taken = new TakenCalls();
     private final FileWatch files = new FileWatch();
     private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory());
@@ -79,7 +83,7 @@ public final class Node {
         this.config = config;
         this.salvage = salvage;
         this.view = new NodeView(config.node().id(), config.quorum().n());
-        this.access = new AccessControl(config, clock, registry);
+        this.access = new AccessControl(config, clock, registry); this.certificates = config.tls().isOn() ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce)) : null;
     }
 
     /**
@@ -122,7 +126,7 @@ public final class Node {
         StorageSettings storage = NodeOptions.storage(config, salvage);
         JvmMeters.register(registry);
         ServerLoad load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
-        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, BuildVersion.read());
+        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, certificates, BuildVersion.read());
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> deploy(http))
@@ -149,7 +153,8 @@ public final class Node {
 
     /** Reads the files that the settings name, and goes on to look whether they change. */
     private Void watchFiles() {
-        access.watch(files, vertx);
+        if (certificates == null) { NodeCertificates.showNone(registry); } else { certificates.watch(files, registry); }
+access.watch(files, vertx);
         StartingAccess.requireShut(config, access);
         if (config.isGuarded()) {
             StartingAccess.audit(config);
@@ -160,19 +165,21 @@ public final class Node {
         if (!files.isEmpty()) {
             filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> {
                 access.audit().closePeriod();
-                vertx.executeBlocking(Executors.callable(files::look));
+                vertx.executeBlocking(Executors.callable(this::lookAtFiles));
             });
         }
         return null;
     }
 
-    private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
+    private void lookAtFiles() { files.look(); if (certificates != null) { certificates.remind(); } }
+
+private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
         StoredState.Ports ports = new StoredState.Ports(disk, clock, entropy, salvage);
         StoredState stored = StoredState.read(ports, config, address(), recovered);
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
         coordinator = new CoordinatorVerticle(
-                config, stored, address(), view, clock, entropy, registry, replicationMeters, memory, access);
+                config, stored, address(), view, clock, entropy, registry, replicationMeters, memory, access, certificates);
         return coordinator;
     }
 

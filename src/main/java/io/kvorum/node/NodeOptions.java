@@ -1,5 +1,11 @@
 package io.kvorum.node;
 
+import io.kvorum.config.TlsMode;
+import io.kvorum.peer.Dialer;
+import io.kvorum.peer.TlsDialer;
+import io.kvorum.tls.Credentials;
+import io.kvorum.tls.PeerEngines;
+import java.util.function.Supplier;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.HttpWire;
@@ -101,16 +107,17 @@ public final class NodeOptions {
         return new MemorySettings(heap / 100 * RECORDS_PERCENT_OF_HEAP, heap / QUEUE_PART_OF_HEAP, HeapRegions.bytes());
     }
 
-    static HttpWire wire(Vertx vertx, KvorumConfig config, Names names, Clock clock, Scheduler scheduler) {
+    /** @param credentials null without TLS */
+static HttpWire wire(Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, Names names, Clock clock, Scheduler scheduler) {
         return new HttpWire(
-                httpClient(vertx, config, CONNECTIONS_PER_PEER),
-                httpClient(vertx, config, FORWARDS_PER_PEER),
+                httpClient(vertx, config, credentials, CONNECTIONS_PER_PEER),
+                httpClient(vertx, config, credentials, FORWARDS_PER_PEER), credentials == null ? Dialer.PLAIN : new TlsDialer(credentials, config.tls().mode() == TlsMode.OPTIONAL, clock),
                 names,
                 clock,
                 scheduler);
     }
 
-    private static HttpClient httpClient(Vertx vertx, KvorumConfig config, int connectionsPerPeer) {
+    private static HttpClient httpClient(Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, int connectionsPerPeer) {
         HttpClientOptions options = new HttpClientOptions()
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
@@ -119,7 +126,8 @@ public final class NodeOptions {
                 .setConnectTimeout((int) config.quorum().peerTimeoutMs())
                 .setIdleTimeout((int) (2 * config.quorum().maxTimeoutMs()))
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
-        PoolOptions pool = new PoolOptions().setHttp1MaxSize(connectionsPerPeer).setMaxWaitQueueSize(POOL_QUEUE);
+        if (credentials != null) { options.setSsl(true).setSslEngineOptions(new PeerEngines(credentials)); }
+PoolOptions pool = new PoolOptions().setHttp1MaxSize(connectionsPerPeer).setMaxWaitQueueSize(POOL_QUEUE);
         return vertx.httpClientBuilder().with(options).with(pool).build();
     }
 }

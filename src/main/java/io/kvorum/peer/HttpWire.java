@@ -1,5 +1,6 @@
 package io.kvorum.peer;
 
+import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
@@ -31,7 +32,8 @@ public final class HttpWire implements Wire, AutoCloseable {
 
     private final HttpClient client;
     private final HttpClient forwards;
-    private final KnownAddresses addresses;
+    private final Dialer dialer;
+private final KnownAddresses addresses;
     private final Clock clock;
 
     /**
@@ -42,15 +44,22 @@ public final class HttpWire implements Wire, AutoCloseable {
      * @param names finds out where the peers' names lead: not the clients, whose way is up to the application that made
      *     Vert.x
      */
-    public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) {
+    public HttpWire(HttpClient client, HttpClient forwards, Dialer dialer, Names names, Clock clock, Scheduler scheduler) { this.dialer = dialer;
         this.client = client;
         this.forwards = forwards;
         this.addresses = new KnownAddresses(names, clock, scheduler);
         this.clock = clock;
     }
 
-    @Override
-    public Future<Reply> call(Call call) {
+    /** Without TLS. */
+public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) { this(client, forwards, Dialer.PLAIN, names, clock, scheduler); }
+
+@Override public Future<Reply> call(Call call) {
+return send(call).compose(reply -> asksForTls(reply) && dialer.turnToTls() ? send(call) : Future.succeededFuture(reply)); }
+
+private static boolean asksForTls(Reply reply) { return reply.status() == FailureCode.TLS_REQUIRED.status() && PeerHttp.problem(reply).code() == FailureCode.TLS_REQUIRED; }
+
+private Future<Reply> send(Call call) {
         HostAndPort target = target(call.address());
         boolean forward = PeerCalls.isForward(call.path());
         return connect(call, target, forward ? forwards : client)
@@ -69,8 +78,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                                 response.request().connection().remoteAddress().hostAddress();
                         addresses.tryLast(target.host(), address);
                     }
-                    return response.body().map(body -> new HttpReply(response, body));
-                });
+                    return response.body().map(body -> new HttpReply(response, body)); }, failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
     }
 
     /**
@@ -89,28 +97,28 @@ public final class HttpWire implements Wire, AutoCloseable {
                 .setPort(target.port())
                 .setURI(call.path())
                 .setTimeout(call.timeoutMillis());
-        if (isLiteral(target.host())) {
-            return through.request(options);
+        String node = call.headers().get(InternalHeaders.RECEIVER);
+if (isLiteral(target.host())) { return dialer.dial(through, options, node);
         }
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
         return addresses
                 .of(target.host(), call.timeoutMillis())
-                .compose(found -> connect(options, through, found, deadlineNanos));
+                .compose(found -> connect(options, through, node, found, deadlineNanos));
     }
 
     /** Takes a connection to the first of the addresses where there is one; each may take an even share of the time. */
     private Future<HttpClientRequest> connect(
-            RequestOptions options, HttpClient through, List<String> found, long deadlineNanos) {
+            RequestOptions options, HttpClient through, String node, List<String> found, long deadlineNanos) {
         String address = found.get(0);
         List<String> others = found.subList(1, found.size());
         long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime());
         options.setServer(SocketAddress.inetSocketAddress(options.getPort(), address))
                 .setConnectTimeout(Math.max(1, left / found.size()));
-        return through.request(options).recover(failure -> {
+        return dialer.dial(through, options, node).recover(failure -> {
             addresses.tryLast(options.getHost(), address);
             return others.isEmpty() || failure instanceof ConnectionPoolTooBusyException
                     ? Future.failedFuture(failure)
-                    : connect(options, through, others, deadlineNanos);
+                    : connect(options, through, node, others, deadlineNanos);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.http.server;
 
+import java.util.function.Consumer;
 import io.kvorum.port.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,7 +45,12 @@ public final class Connections {
         return reserved;
     }
 
-    public void opened(HttpConnection connection) {
+    /**
+ * To be told of each before anything is read.
+ *
+ * @param below adds what lies between HTTP and the socket, see {@link TlsPort#receive}
+ */
+public void opened(HttpConnection connection, Consumer<Channel> below) {
         int open = load.connectionOpened();
         ConnectionLimits limits = load.limits();
         connection.closeHandler(closed -> {
@@ -66,7 +72,7 @@ public final class Connections {
             buffers = new AnswerBuffers(channel.alloc());
         }
         channel.config().setAllocator(buffers);
-        arrange(channel.pipeline());
+        arrange(channel.pipeline(), below);
         silence.add(channel);
     }
 
@@ -76,8 +82,7 @@ public final class Connections {
         ((HttpServerConnection) connection).channelHandlerContext().channel().flush();
     }
 
-    private static void arrange(ChannelPipeline pipeline) {
-        pipeline.addFirst(new LastWords());
+    private static void arrange(ChannelPipeline pipeline, Consumer<Channel> below) { pipeline.addFirst(new LastWords()); below.accept(pipeline.channel());
         if (pipeline.get(ChunkedWriteHandler.class) != null) {
             // It sends files, and there are none here.
             pipeline.remove(ChunkedWriteHandler.class);

@@ -1,0 +1,166 @@
+package io.kvorum.http.server;
+
+import java.io.DataInputStream;
+import io.kvorum.testing.RawHttp;
+import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TlsFiles;
+import io.kvorum.testing.TlsServer;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.kvorum.testing.Futures.await;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLContext;
+import java.time.Instant;
+import io.kvorum.testing.TestAuthority.Issued;
+import io.vertx.core.transport.Transport;
+import java.net.Socket;
+
+class TlsPortTest {
+private static final int PATIENCE = 30_000;
+@TempDir Path directory;
+private final List<Socket> sockets = new ArrayList<>();
+private TestAuthority authority;
+private TlsFiles files;
+private Vertx vertx;
+private TlsServer server;
+
+private void start(Transport transport, String... settings) {
+authority = new TestAuthority(directory);
+files = new TlsFiles(authority.settings("optional", authority.node("node1")));
+vertx = Vertx.builder().withTransport(transport).build();
+server = new TlsServer(vertx, files, settings);
+}
+
+@AfterEach void close() throws IOException { await(vertx.close()); for (Socket socket : sockets) { socket.close(); } }
+
+private Socket plain(String from) throws IOException {
+Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getAllByName(from)[0], 0);
+sockets.add(socket);
+socket.setSoTimeout(PATIENCE);
+socket.setTcpNoDelay(true);
+return socket;
+}
+
+private SSLSocket tls(SSLContext context, String protocol) throws IOException {
+SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain("127.0.0.1"), "localhost", server.port(), true);
+socket.setEnabledProtocols(new String[] {protocol});
+return socket;
+}
+
+private static String ask(Socket socket, String body) throws IOException {
+socket.getOutputStream().write(RawHttp.request("PUT", "/", body.getBytes(US_ASCII)));
+DataInputStream in = new DataInputStream(socket.getInputStream());
+StringBuilder head = new StringBuilder();
+while (head.indexOf("\r\n\r\n") < 0) { head.append((char) in.readByte()); }
+return new String(in.readNBytes(Integer.parseInt(head.toString().replaceAll("(?s).*content-length: (\\d+).*", "$1"))), US_ASCII);
+}
+
+@ParameterizedTest @MethodSource("io.kvorum.http.server.ConnectionsTest#transports")
+void one_port_takes_plain_and_tls_and_knows_the_caller_from_the_first_request_on(Transport transport) throws IOException {
+start(transport);
+String large = "x".repeat(300_000);
+
+assertThat(ask(plain("127.0.0.1"), "")).isEqualTo("plain");
+assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
+assertThat(ask(tls(authority.context(authority.client("shop")), "TLSv1.2"), "")).isEqualTo("client shop");
+// It follows the handshake at once, and is more than is read before that is done.
+assertThat(ask(tls(authority.context(authority.node("node2")), "TLSv1.3"), large)).isEqualTo("node node2" + large);
+assertThat(server.handshakes("ok")).isEqualTo(3);
+}
+
+@Test void a_weak_cipher_and_an_expired_certificate_are_refused_and_counted() throws IOException {
+start(Transport.NIO);
+SSLSocket weak = tls(authority.context(null), "TLSv1.2");
+weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256"});
+Issued expired = authority.issue("old", "old", builder -> builder.notAfter(Instant.now().minusSeconds(60)));
+
+assertThatThrownBy(weak::startHandshake).hasMessageContaining("handshake_failure");
+assertThatThrownBy(() -> ask(tls(authority.context(expired), "TLSv1.3"), "")).isInstanceOf(IOException.class);
+
+server.awaitConnections(0);
+assertThat(server.requests).hasValue(0);
+assertThat(server.handshakes("failed")).isEqualTo(2);
+assertThat(server.refusals).hasSize(2).first().asString().contains("127.0.0.1", "cipher");
+}
+
+@Test void a_caller_may_change_keys_but_not_negotiate_again() throws IOException {
+start(Transport.NIO);
+SSLSocket modern = tls(authority.context(null), "TLSv1.3");
+SSLSocket older = tls(authority.context(null), "TLSv1.2");
+ask(modern, "");
+ask(older, "");
+
+modern.startHandshake();
+
+assertThat(ask(modern, "")).isEqualTo("nobody");
+assertThatThrownBy(() -> { older.startHandshake(); ask(older, ""); ask(older, ""); }).isInstanceOf(IOException.class);
+server.awaitConnections(1);
+}
+
+@Test void a_renewal_holds_for_new_connections_and_leaves_the_old_open() throws IOException {
+start(Transport.NIO);
+SSLSocket kept = tls(authority.context(authority.client("shop")), "TLSv1.3");
+ask(kept, "");
+
+Issued renewed = authority.node("node1");
+files.watch.look();
+
+assertThat(tls(authority.context(null), "TLSv1.3").getSession().getPeerCertificates()[0]).isEqualTo(renewed.bundle().getCertificate());
+assertThat(ask(kept, "")).isEqualTo("client shop");
+}
+
+@ParameterizedTest @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+void neither_a_connection_nor_a_session_outlives_its_authority(String protocol) throws IOException {
+start(Transport.NIO);
+SSLContext shop = authority.context(authority.client("shop"));
+SSLSocket kept = tls(shop, protocol);
+ask(kept, "");
+assertThat(ask(tls(shop, protocol), "")).as("resumed").isEqualTo("client shop");
+
+Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
+files.watch.look();
+
+assertThat(ask(kept, "")).isEqualTo("nobody");
+assertThat(ask(tls(shop, protocol), "")).isEqualTo("nobody");
+}
+
+@Test void silence_and_half_a_handshake_end_in_time() throws IOException {
+start(Transport.NIO);
+Socket served = plain("127.0.0.1");
+ask(served, "");
+plain("127.0.0.1");
+plain("127.0.0.1").getOutputStream().write(new byte[] {22, 3, 1});
+server.awaitConnections(3);
+
+server.ringAfter(Handshake.PATIENCE_MILLIS); server.ringAfter(0);
+
+server.awaitConnections(1);
+assertThat(server.handshakes("late")).isEqualTo(2);
+assertThat(ask(served, "")).isEqualTo("plain");
+}
+
+@Test void a_source_that_crowds_displaces_only_itself() throws IOException {
+start(Transport.NIO, "limits.connections=6");
+SSLSocket slow = tls(authority.context(null), "TLSv1.3");
+Socket first = plain("127.0.0.2");
+for (int i = 0; i < 10; i++) { plain("127.0.0.2"); }
+
+assertThat(first.getInputStream().read()).isEqualTo(-1);
+assertThat(ask(slow, "")).isEqualTo("nobody");
+assertThat(server.refusals).isNotEmpty().allMatch(line -> line.startsWith("127.0.0.2 too many"));
+}
+}
