@@ -42,8 +42,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        // First, so that who wrote --key for --cert-key hears of that, and not of two keys.
-        KvClientOptions unused = target.options(console);
+
         execute();
         return exitStatus();
     }

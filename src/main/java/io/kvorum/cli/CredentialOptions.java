@@ -3,6 +3,8 @@ package io.kvorum.cli;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.runtime.NamedFile;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
@@ -19,8 +21,10 @@ final class CredentialOptions {
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate, PEM (env KVORUM_CERT).")
     private String certificate;
 
-    // --key names a key of the store.
-    @Option(names = "--cert-key", paramLabel = "FILE", description = "Its private key, PEM (env KVORUM_KEY).")
+    @Option(
+            names = "--cert-key",
+            paramLabel = "FILE",
+            description = "Its private key, PEM; beside --cert also spelt --key (env KVORUM_KEY).")
     private String key;
 
     @Option(
@@ -30,6 +34,23 @@ final class CredentialOptions {
     private String tokenFile;
 
     /**
+     * Makes the first {@code --key} beside {@code --cert} the private key, as curl has it. Any other names a key of the store, like those
+     * that {@code xargs} appends.
+     */
+    static String[] withKeySpeltOut(String[] args) {
+        List<String> flags = Stream.of(args)
+                .takeWhile(word -> !word.equals("--"))
+                .map(word -> word.split("=", 2)[0])
+                .toList();
+        int at = flags.indexOf(KeySpelling.OPTION);
+        String[] words = args.clone();
+        if (at >= 0 && flags.contains("--cert") && !flags.contains("--cert-key")) {
+            words[at] = "--cert-key" + args[at].substring(KeySpelling.OPTION.length());
+        }
+        return words;
+    }
+
+    /**
      * Adds what flags and variables say, and warns of files that others can get at.
      *
      * @throws IllegalArgumentException when they are of no use
@@ -37,10 +58,10 @@ final class CredentialOptions {
     KvClientOptions addTo(KvClientOptions options, Console console) {
         NamedFile trusted = file(console, "--cacert", authorities, "KVORUM_CACERT", false);
         NamedFile own = file(console, "--cert", certificate, "KVORUM_CERT", false);
-        NamedFile ownKey = file(console, "--cert-key", key, "KVORUM_KEY", true);
+        NamedFile ownKey = file(console, "--key (--cert-key)", key, "KVORUM_KEY", true);
         if ((own == null) != (ownKey == null)) {
             throw new IllegalArgumentException(
-                    "A client certificate needs both --cert and --cert-key, or KVORUM_CERT and KVORUM_KEY");
+                    "A client certificate needs both --cert and --key, or KVORUM_CERT and KVORUM_KEY");
         }
         KvClientOptions trusting = trusted == null ? options : options.authorities(trusted.path());
         return withToken(own == null ? trusting : trusting.certificate(own.path(), ownKey.path()), console);

@@ -90,7 +90,7 @@ public final class Main {
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setParameterExceptionHandler(failures::usage)
                 .setExecutionExceptionHandler(failures::failed)
-                .execute(args);
+                .execute(CredentialOptions.withKeySpeltOut(args));
     }
 
     private static boolean isServer(String... args) {

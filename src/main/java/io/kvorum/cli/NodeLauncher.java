@@ -61,6 +61,9 @@ final class NodeLauncher implements ServerLauncher {
             return Exit.OK;
         }
         Logging.configure(config.log());
+        if (config.isGuarded()) {
+            Logging.keepAuditTrail();
+        }
         // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
         LOG.info("Configuration in force: {}", new JacksonCodec().toString(config.toJson()));
         int status = runNode(config, args);

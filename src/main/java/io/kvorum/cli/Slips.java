@@ -52,11 +52,6 @@ final class Slips {
             String port = value.matches("[0-9]{1,5}") ? value : "8081";
             return meant(command.getCommandName().equals("server") ? "--addr :" + port : "--server localhost:" + port);
         }
-        if (option[0].equals(KeySpelling.OPTION)
-                && command.getCommandSpec().findOption("--cert") != null
-                && command.getCommandSpec().findOption("--cert").getValue() != null) {
-            return meant("--cert-key");
-        }
         if (command.getParent() == null && COMMANDS.containsKey(option[0])) {
             return meant(COMMANDS.get(option[0]));
         }

@@ -180,7 +180,7 @@ final class TokenCreateCommand implements Runnable {
                         : ", which expires at " + account.expires() + ". ")
                 + (commonName == null
                         ? "The token is shown only now; clients take it by KVORUM_TOKEN or --token-file."
-                        : "It has no token; clients show their certificate by --cert and --cert-key."));
+                        : "It has no token; clients show their certificate by --cert and --key."));
         if (read.contains("")) {
             console.tell("Every key begins with the empty prefix: " + name + " may read ALL keys.");
         }

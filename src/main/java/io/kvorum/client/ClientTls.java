@@ -1,10 +1,11 @@
 package io.kvorum.client;
 
 import io.kvorum.runtime.NamedFile;
-import io.vertx.core.Vertx;
+import io.kvorum.tls.Identity;
+import io.kvorum.tls.Pem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.util.Set;
 
@@ -17,49 +18,25 @@ final class ClientTls {
      *
      * @throws IllegalArgumentException when one is of no use
      */
-    static HttpClientOptions options(Vertx vertx, Credentials credentials) {
+    static HttpClientOptions options(Credentials credentials) {
         HttpClientOptions options = new HttpClientOptions()
                 .setVerifyHost(true)
                 .setEnabledSecureTransportProtocols(Set.of("TLSv1.2", "TLSv1.3"));
         if (credentials.authorities() != null) {
-            options.setTrustOptions(new PemTrustOptions()
-                    .addCertValue(certificates(
-                            vertx,
-                            NamedFile.open(
-                                    "The file of authorities",
-                                    credentials.authorities().toString()))));
+            NamedFile file = NamedFile.open(
+                    "The file of authorities", credentials.authorities().toString());
+            String text = file.read();
+            Pem.certificates(file, text);
+            options.setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(text)));
         }
         if (credentials.certificate() != null) {
-            Buffer chain = certificates(
-                    vertx,
-                    NamedFile.open(
-                            "The client's certificate file",
-                            credentials.certificate().toString()));
-            options.setKeyCertOptions(identity(
-                    vertx,
-                    chain,
-                    NamedFile.secret("The client's key file", credentials.key().toString())));
+            NamedFile chain = NamedFile.open(
+                    "The client's certificate file", credentials.certificate().toString());
+            NamedFile key =
+                    NamedFile.secret("The client's key file", credentials.key().toString());
+            options.setKeyCertOptions(KeyCertOptions.wrap(
+                    Identity.read(chain, chain.read(), key, key.read()).keyManagers()));
         }
         return options;
-    }
-
-    private static Buffer certificates(Vertx vertx, NamedFile file) {
-        Buffer pem = Buffer.buffer(file.read());
-        try {
-            new PemTrustOptions().addCertValue(pem).loadKeyStore(vertx);
-        } catch (Exception e) {
-            throw file.unusable("it holds no certificate in PEM, which begins with -----BEGIN CERTIFICATE-----");
-        }
-        return pem;
-    }
-
-    private static PemKeyCertOptions identity(Vertx vertx, Buffer chain, NamedFile key) {
-        PemKeyCertOptions identity = new PemKeyCertOptions().setCertValue(chain).setKeyValue(Buffer.buffer(key.read()));
-        try {
-            identity.loadKeyStore(vertx);
-        } catch (Exception e) {
-            throw key.unusable("it holds no RSA or EC private key in PEM without a passphrase");
-        }
-        return identity;
     }
 }

@@ -45,7 +45,7 @@ final class HttpTransport {
         this.endpoints = new Endpoints(options, HttpTransport::nanoTime);
         this.authorization = new Authorization(options.credentials(), HttpTransport::nanoTime);
         this.http = vertx.createHttpClient(
-                ClientTls.options(vertx, options.credentials())
+                ClientTls.options(options.credentials())
                         .setConnectTimeout(
                                 (int) Math.min(options.connectTimeout().toMillis(), Integer.MAX_VALUE))
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)

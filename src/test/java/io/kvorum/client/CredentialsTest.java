@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +49,7 @@ class CredentialsTest {
     private static TestAuthority authority;
 
     private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
 
     @BeforeAll
     static void start() {
@@ -63,6 +65,7 @@ class CredentialsTest {
     private KvClientOptions serve(HttpServerOptions options, FailureCode answer) {
         HttpServer server = await(vertx.createHttpServer(options)
                 .requestHandler(request -> request.body().onSuccess(body -> {
+                    ports.add(request.remoteAddress().port());
                     heard.add(request.getHeader("Authorization"));
                     request.response()
                             .setStatusCode(answer.status())
@@ -145,6 +148,7 @@ class CredentialsTest {
         for (KvClientOptions bad : List.of(
                 options.authorities(ann.key()),
                 options.certificate(ann.key(), ann.certificate()),
+                options.certificate(authority.client("bob").certificate(), ann.key()),
                 options.tokenFile(ann.key()))) {
             assertThatThrownBy(() -> KvClient.connect(bad))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -257,6 +261,26 @@ class CredentialsTest {
         requests.forEach(request ->
                 assertThat(failure(request, RejectedException.class).code()).contains(code));
         assertThat(heard).hasSameSizeAs(requests);
+    }
+
+    @Test
+    void the_bus_client_names_the_setting_that_turns_its_addresses_off() {
+        assertThat(failure(KvClient.eventBus(vertx, "node1").get("k"), UnavailableException.class))
+                .hasMessageContaining("access.bus=false");
+    }
+
+    @Test
+    void connections_with_a_certificate_are_kept() {
+        TestAuthority.Issued ann = authority.client("ann");
+        KvClient client = KvClient.http(
+                vertx,
+                tls(authority.node("node1"), "TLSv1.3")
+                        .certificate(ann.certificate(), ann.key())
+                        .connections(1));
+        for (int i = 0; i < 3; i++) {
+            await(client.get("k"));
+        }
+        assertThat(ports).hasSize(1);
     }
 
     @Test

@@ -1,0 +1,228 @@
+package io.kvorum.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
+import io.kvorum.access.AccountsCodec;
+import io.kvorum.access.Rights;
+import io.kvorum.access.Tokens;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.failure.Outcome;
+import io.kvorum.testing.Java;
+import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TestNodes;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+
+/** The commands against a whole node that requires TLS and has accounts. */
+@DisabledOnOs(OS.WINDOWS)
+class SecuredCommandsTest extends CliTest {
+    @TempDir
+    private static Path directory;
+
+    private static TestAuthority authority;
+    private static TestNodes nodes;
+
+    @BeforeAll
+    static void startSecured() throws IOException {
+        authority = new TestAuthority(directory.resolve("certs"));
+        Accounts accounts = new Accounts(List.of(
+                account("root", Rights.ALL),
+                account("shop", Rights.of(List.of("read:shop/", "write:shop/"))),
+                account("blind", Rights.of(List.of("read:none/", "write:"))),
+                new Account("ops", null, "ops", Rights.ALL, null, false, null)));
+        List<String> settings = new ArrayList<>(authority.settings("required", authority.node("node1")));
+        settings.add("access.accountsFile="
+                + Files.writeString(directory.resolve("accounts.json"), AccountsCodec.encode(accounts)));
+        settings.add("quorum.timeoutMs=20000");
+        nodes = new TestNodes(directory).with(settings.toArray(String[]::new));
+        nodes.startUnmet("node1");
+    }
+
+    @AfterAll
+    static void stopSecured() {
+        nodes.close();
+    }
+
+    private static Account account(String name, Rights rights) {
+        return new Account(name, Tokens.sha256(name), null, rights, null, false, null);
+    }
+
+    private static Map<String, String> environment(String token) {
+        return Map.of(
+                "KVORUM_SERVER",
+                nodes.address("node1"),
+                "KVORUM_CACERT",
+                authority.file().toString(),
+                "KVORUM_TOKEN",
+                token);
+    }
+
+    private Outcome as(String token, String... words) {
+        return run(environment(token), words);
+    }
+
+    @Test
+    void a_token_file_wins_over_the_variable_and_warns_once_when_others_may_read_it() throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "shop\r\n", StandardCharsets.UTF_16);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        Outcome put = as("wrong", "put", "shop/a", "1", "--token-file", file.toString());
+        assertThat(put.exit()).isZero();
+        assertThat(put.err()).containsOnlyOnce("chmod 600");
+    }
+
+    @Test
+    void a_certificate_is_an_account() {
+        TestAuthority.Issued ops = authority.client("ops");
+        as(
+                        "",
+                        "cluster",
+                        "nodes",
+                        "--cert",
+                        ops.certificate().toString(),
+                        "--cert-key",
+                        ops.key().toString())
+                .succeeded();
+        String cert = "--cert=" + ops.certificate();
+        as("", "put", cert, "--key", ops.key().toString(), "--key=a%20b", "1").succeeded();
+        as("", "get", "--key=a%20b", cert, "--cert-key", ops.key().toString()).succeeded();
+        as("", "count", "--key=" + ops.key(), cert).succeeded();
+        as("", "count", cert).failed(2, "usage");
+    }
+
+    @Test
+    void a_refusal_ends_the_command_and_tells_what_to_do() {
+        assertThat(as("", "get", "a").failed(1, "unauthenticated").err()).contains("--token-file");
+        assertThat(as("", "get", "a", "--server", nodes.url("node1", ""))
+                        .failed(1, "tls_required")
+                        .err())
+                .contains("--cacert");
+        as("shop", "lock", "a", "--", "true").failed(1, "forbidden");
+        stdin = "{\"shop/a\":1,\"bank/a\":2}".getBytes(UTF_8);
+        assertThat(as("shop", "import", "-").err()).contains("(forbidden)", "Written: 1 key;");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get a --token s3cr3t",
+                "put a --token=s3cr3t",
+                "--TOKEN s3cr3t list",
+                "health --tok s3cr3t",
+                "health --token-f=s3cr3t",
+                "list --token-file s3cr3t",
+                "list --server ann:s3cr3t,x@localhost"
+            })
+    void a_secret_on_the_command_line_is_refused_and_not_repeated(String words) {
+        assertThat(run(words.split(" ", -1)).failed(2, "usage").err())
+                .contains("--token-file")
+                .doesNotContain("s3cr3t");
+    }
+
+    @Test
+    void health_is_a_probe_for_everybody_but_a_wrong_token() {
+        assertThat(List.of(
+                        as("", "health"),
+                        as("shop", "health"),
+                        as("", "health", "--server", nodes.url("node1", "")),
+                        as("", "health", "--ready").succeeded()))
+                .allSatisfy(probe -> {
+                    assertThat(probe.exit()).isZero();
+                    assertThat(probe.out()).contains("ready").doesNotContain("keys");
+                });
+        as("wrong", "health").failed(1, "unauthenticated");
+    }
+
+    @Test
+    void a_part_of_the_keys_does_not_pass_for_all() {
+        Path backup = directory.resolve("backup");
+        as("root", "put", "bank/b", "1").succeeded();
+        assertThat(as("shop", "backup", backup.toString()).err()).contains("may read only some");
+        assertThat(backup).doesNotExist();
+        as("root", "backup", backup.toString()).succeeded();
+        as("blind", "restore", backup.toString()).failed(1, "forbidden");
+        assertThat(as("shop", "export").err()).contains("warning: only the keys");
+        assertThat(as("blind", "delete", "--all", "--yes").err()).contains("were not deleted");
+    }
+
+    /** Waits for a member that is none of the servers. */
+    private void awaitMember(String address, String token) {
+        node.stop();
+        JsonObject members = JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node1", "address", address)));
+        Console console = Console.of(
+                InputStream.nullInputStream(),
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream(),
+                Map.of());
+        CommandLine.populateCommand(new Waiting(), "--wait-seconds", "30")
+                .option
+                .await(
+                        console,
+                        KvClientOptions.of(node.endpoint())
+                                .authorities(authority.file())
+                                .token(token),
+                        members,
+                        "");
+    }
+
+    static final class Waiting {
+        @Mixin
+        WaitOption option;
+    }
+
+    @Test
+    void a_wait_asks_members_with_scheme_and_credentials() {
+        awaitMember(nodes.address("node1"), "root");
+    }
+
+    @Test
+    void a_wait_ends_when_a_member_refuses() {
+        assertThatThrownBy(() -> awaitMember(nodes.address("node1"), "shop"))
+                .hasMessageContaining("node1 cannot be asked");
+    }
+
+    @Test
+    @Tag("long")
+    void the_command_under_a_lock_does_not_get_the_token() throws Exception {
+        List<String> words = new ArrayList<>(Java.shortLived());
+        words.addAll(List.of(
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "lock",
+                "b",
+                "--timeout",
+                "20000",
+                "--",
+                "sh",
+                "-c",
+                "echo \"[$KVORUM_TOKEN]\""));
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().putAll(environment("root"));
+        assertThat(builder.start().getInputStream()).hasContent("[]");
+    }
+}
