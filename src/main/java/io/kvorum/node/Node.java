@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.tls.Credentials;
 import io.kvorum.access.Audit;
 import io.kvorum.tls.NodeCertificates;
 import io.kvorum.cluster.Topology;
@@ -153,7 +154,7 @@ private final NodeCertificates certificates;
 
     /** Reads the files that the settings name, and goes on to look whether they change. */
     private Void watchFiles() {
-        if (certificates == null) { NodeCertificates.showNone(registry); } else { certificates.watch(files, registry); }
+        if (certificates == null) { NodeCertificates.showNone(registry); } else { certificates.watch(files, Credentials.bestEngine(), registry); }
 access.watch(files, vertx);
         StartingAccess.requireShut(config, access);
         if (config.isGuarded()) {

@@ -14,7 +14,8 @@ import io.netty.handler.ssl.NotSslRecordException;
 
 /** What an operator has to mend when TLS with a peer fails. Each is a {@link ConnectException}, for the peer has read no call. */
 final class TlsFailures {
-private static final Pattern REFUSAL = Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
+/** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
+private static final Pattern REFUSAL = Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
 
 private TlsFailures() {}
 

@@ -1,5 +1,10 @@
 package io.kvorum.tls;
 
+import java.io.IOException;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslX509KeyManagerFactory;
+import java.security.GeneralSecurityException;
 import io.kvorum.access.Certified;
 import java.util.List;
 import java.security.cert.X509Certificate;
@@ -31,24 +36,32 @@ private final Authorities authorities;
 private final SslContext server;
 private final SslContext client;
 
-Credentials(Identity identity, Authorities authorities) {
+Credentials(Identity identity, Authorities authorities, SslProvider engine) {
 this.identity = identity;
 this.authorities = authorities;
 KeyManagerFactory keys = identity.keyManagers();
-SslContextBuilder serving = SslContextBuilder.forServer(keys);
+SslContextBuilder serving = engine == SslProvider.OPENSSL && identity.key().getAlgorithm().equals("RSA") ? signingApart(identity) : SslContextBuilder.forServer(keys);
 authorities.forCallers().ifPresent(trust -> serving.trustManager(trust).clientAuth(ClientAuth.OPTIONAL));
 SslContextBuilder calling = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
 authorities.forNodes().ifPresent(calling::trustManager);
 if (Certificates.hasUsageOfNode(identity.certificate())) {
 // One for servers only would end the handshake, where the cluster's secret may do.
 calling.keyManager(keys); }
-this.server = built(serving);
-this.client = built(calling);
+this.server = built(serving.sslProvider(engine));
+this.client = built(calling.sslProvider(engine));
+}
+
+/** BoringSSL where its library can be loaded, else the JDK's, which is much slower. Blocks the first time. */
+public static SslProvider bestEngine() { return "BoringSSL".equals(OpenSsl.versionString()) ? SslProvider.OPENSSL : SslProvider.JDK; }
+
+private static SslContextBuilder signingApart(Identity identity) {
+try { return SslContextBuilder.forServer(OpenSslX509KeyManagerFactory.newKeyless(identity.chain().toArray(X509Certificate[]::new))).option(OpenSslContextOption.PRIVATE_KEY_METHOD, new RsaSigner(identity.key())); }
+catch (GeneralSecurityException | IOException e) { throw new IllegalStateException("BoringSSL does not take the certificate", e); }
 }
 
 private static SslContext built(SslContextBuilder builder) {
 try {
-return builder.sslProvider(SslProvider.JDK).protocols(PROTOCOLS).ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE).sessionCacheSize(SESSIONS).sessionTimeout(SESSION_SECONDS).build();
+return builder.protocols(PROTOCOLS).ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE).sessionCacheSize(SESSIONS).sessionTimeout(SESSION_SECONDS).build();
 } catch (SSLException e) { throw new IllegalArgumentException("TLS cannot be set up with these files: " + e.getMessage(), e); }
 }
 

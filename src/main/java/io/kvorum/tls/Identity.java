@@ -1,5 +1,6 @@
 package io.kvorum.tls;
 
+import java.security.interfaces.ECPublicKey;
 import io.kvorum.runtime.NamedFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import javax.net.ssl.KeyManagerFactory;
 /** A certificate with its chain, and the key that is known to belong to it. */
 public final class Identity {
 private static final int LEAST_RSA_BITS = 2048;
+private static final int MOST_EC_BITS = 384;
 
 private final List<X509Certificate> chain;
 private final PrivateKey key;
@@ -35,6 +37,7 @@ X509Certificate own = all.stream().filter(certificate -> verifies(certificate.ge
 .orElseThrow(() -> keyFile.unusable("it is not the key of the certificate in " + certificateFile.path() + "; the two must be made together"));
 if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
 throw keyFile.unusable("its RSA key has only " + rsa.getModulus().bitLength() + " bits; make one of at least " + LEAST_RSA_BITS); }
+if (own.getPublicKey() instanceof ECPublicKey ec && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) { throw keyFile.unusable("nodes and browsers do not take its curve; make a key of P-256, P-384 or RSA"); }
 return new Identity(chainOf(own, all), key);
 }
 
@@ -54,7 +57,7 @@ signature.initSign(key);
 signature.update((byte) 0);
 return signature.sign();
 } catch (GeneralSecurityException unsupported) {
-throw file.unusable("Java cannot sign with this key; make one of RSA, P-256, P-384, P-521 or Ed25519"); }
+throw file.unusable("Java cannot sign with this key; make one of P-256, P-384 or RSA"); }
 }
 
 private static boolean verifies(PublicKey key, byte[] signed) {
@@ -67,13 +70,15 @@ return signature.verify(signed);
 }
 
 private static Signature signatureFor(String kind) throws GeneralSecurityException {
-return Signature.getInstance(switch (kind) { case "RSA" -> "SHA256withRSA"; case "EC" -> "SHA256withECDSA"; default -> kind; });
+return Signature.getInstance(kind.equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
 }
 
 /** The certificate itself first, then each one's signer. */
 public List<X509Certificate> chain() { return chain; }
 
 public X509Certificate certificate() { return chain.get(0); }
+
+PrivateKey key() { return key; }
 
 /** What shows it in a handshake. */
 public KeyManagerFactory keyManagers() {

@@ -1,5 +1,6 @@
 package io.kvorum.tls;
 
+import io.netty.handler.ssl.SslProvider;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsConfig;
@@ -60,8 +61,7 @@ private static NamedFile named(String setting, String path) { return path == nul
  *
  * @throws IllegalArgumentException when they are of no use now
  */
-public void watch(FileWatch watch, MeterRegistry meters) {
-watch.add(files, this::take);
+public void watch(FileWatch watch, SslProvider engine, MeterRegistry meters) { watch.add(files, texts -> take(texts, engine));
 for (NamedFile file : held().keySet()) {
 show(meters, file.name(), () -> secondsLeft(file)); } }
 
@@ -73,14 +73,14 @@ Gauge.builder("kvorum.tls.expiry", secondsLeft).description("Time until the firs
 
 @Override public Credentials get() { return inForce; }
 
-private synchronized void take(List<String> texts) {
+private synchronized void take(List<String> texts, SslProvider engine) {
 Identity identity = Identity.read(certificateFile, texts.get(0), keyFile, texts.get(1));
 Credentials before = inForce;
 if (before != null && !identity.certificate().equals(before.identity().certificate())) {
 // One from a clock that is ahead is taken at a later look.
 CertificateWarnings.whyNotValid(identity.certificate(), now()).ifPresent(fault -> { throw certificateFile.unusable("the new certificate " + fault); }); }
-inForce = new Credentials(identity, new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts)));
-if (before == null) { LOG.info("TLS is {}: {}", config.tls().mode().name().toLowerCase(Locale.ROOT), description()); } else { renewed.accept(description()); }
+inForce = new Credentials(identity, new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts)), engine);
+if (before == null) { LOG.info("TLS is {}, by {}: {}", config.tls().mode().name().toLowerCase(Locale.ROOT), engine == SslProvider.JDK ? "the JDK" : "BoringSSL", description()); } else { renewed.accept(description()); }
 CertificateWarnings.ofOwn(inForce, config.node().id(), advertisedHost()).forEach(LOG::warn);
 warnedAt = Instant.MIN;
 remind();

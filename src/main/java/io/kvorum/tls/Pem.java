@@ -65,16 +65,14 @@ default -> pkcs8(new PKCS8EncodedKeySpec(key.bytes()));
 };
 } catch (GeneralSecurityException | RuntimeException unreadable) {
 // Without the cause: a parser may quote what it read.
-throw file.unusable("its " + key.label + " is damaged, or not of the kinds RSA, EC and Ed25519");
+throw file.unusable("its " + key.label + " is damaged, or of another kind than P-256, P-384 and RSA");
 }
 }
 
 private static PrivateKey pkcs8(PKCS8EncodedKeySpec encoded) throws GeneralSecurityException {
-for (String kind : List.of("EC", "RSA")) {
-try { return KeyFactory.getInstance(kind).generatePrivate(encoded); } catch (InvalidKeySpecException otherKind) {
+try { return KeyFactory.getInstance("EC").generatePrivate(encoded); } catch (InvalidKeySpecException otherKind) {
 // Only the factory of a kind can tell whether a key is of it.
-} }
-return KeyFactory.getInstance("Ed25519").generatePrivate(encoded);
+return KeyFactory.getInstance("RSA").generatePrivate(encoded); }
 }
 
 private static IllegalArgumentException lacks(NamedFile file, String wanted, List<Block> blocks, String partner) {

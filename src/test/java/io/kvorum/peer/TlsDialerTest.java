@@ -1,5 +1,7 @@
 package io.kvorum.peer;
 
+import io.kvorum.tls.Credentials;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -51,13 +53,15 @@ private volatile Channel latest;
 
 @BeforeEach void makeAuthority() { authority = new TestAuthority(directory); }
 
+SslProvider engine() { return Credentials.bestEngine(); }
+
 @AfterEach void close() { await(vertx.close()); }
 
 private void start(String mode, Issued ofPeer, String... more) { start(mode, authority.node("node1"), ofPeer, more); }
 
 private void start(String mode, Issued ofCaller, Issued ofPeer, String... more) {
-own = new TlsFiles(authority.settings(mode, ofCaller), more);
-peer = new TlsServer(vertx, new TlsFiles(authority.settings("optional", ofPeer), "node.id=node2"));
+own = new TlsFiles(engine(), authority.settings(mode, ofCaller), more);
+peer = new TlsServer(vertx, new TlsFiles(engine(), authority.settings("optional", ofPeer), "node.id=node2"));
 HttpClient client = vertx.httpClientBuilder().with(new HttpClientOptions().setSsl(true).setSslEngineOptions(new PeerEngines(own.certificates))).with(new PoolOptions().setHttp1MaxSize(1)).withConnectHandler(connection -> latest = ((ConnectionBase) connection).channel()).build();
 wire = new HttpWire(client, client, new TlsDialer(own.certificates, mode.equals("optional"), own.clock), (name, found, failed) -> found.accept(List.of("127.0.0.1")), own.clock, new VertxScheduler(vertx, loop, new SystemClock()));
 }

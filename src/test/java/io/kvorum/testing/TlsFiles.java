@@ -1,5 +1,6 @@
 package io.kvorum.testing;
 
+import io.netty.handler.ssl.SslProvider;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.tls.NodeCertificates;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -16,10 +17,10 @@ public final List<String> renewals = new ArrayList<>();
 public final NodeCertificates certificates;
 
 /** @param settings as {@link Configs#of} takes them */
-public TlsFiles(List<String> settings, String... more) {
+public TlsFiles(SslProvider engine, List<String> settings, String... more) {
 // The JDK checks certificates by the real time. A clock that stands still is no hindrance, for they began a month ago.
 clock.setWallMillis(System.currentTimeMillis());
 certificates = new NodeCertificates(Configs.of(Stream.concat(settings.stream(), Stream.of(more)).toArray(String[]::new)), clock, renewals::add);
-certificates.watch(watch, meters);
+certificates.watch(watch, engine, meters);
 }
 }

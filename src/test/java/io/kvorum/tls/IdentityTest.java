@@ -26,13 +26,13 @@ private static String block(String label, byte[] bytes) { return "-----BEGIN " +
 @Test void keys_are_read_in_the_forms_that_tools_write() throws Exception {
 X509Bundle rsa = authority("rsa").rsa2048().buildSelfSigned();
 X509Bundle ec = authority("ec").ecp256().buildSelfSigned();
-X509Bundle ed = authority("ed").algorithm(CertificateBuilder.Algorithm.ed25519).buildSelfSigned();
+
 byte[] pkcs1 = PrivateKeyInfo.getInstance(rsa.getKeyPair().getPrivate().getEncoded()).getPrivateKey().getOctets();
 PrivateKeyInfo info = PrivateKeyInfo.getInstance(ec.getKeyPair().getPrivate().getEncoded());
 var curve = info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive();
 byte[] sec1 = new ECPrivateKey(256, ECPrivateKey.getInstance(info.parsePrivateKey()).getKey(), curve).getEncoded();
 
-for (X509Bundle pair : List.of(rsa, ec, ed)) {
+for (X509Bundle pair : List.of(rsa, ec)) {
 String both = "Bag Attributes\n" + pair.getPrivateKeyPEM() + "subject=x\n" + pair.getCertificatePEM();
 assertThat(read(both, both).certificate()).isEqualTo(pair.getCertificate());
 }
@@ -60,6 +60,7 @@ refused(certificate, authority("other").buildSelfSigned().getPrivateKeyPEM(), "n
 refused(certificate, key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "encrypted");
 refused(certificate, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"), "encrypted");
 refused(certificate, key.replace("PRIVATE", "RSA PRIVATE"), "damaged");
+refused(certificate, authority("ed").algorithm(CertificateBuilder.Algorithm.ed25519).buildSelfSigned().getPrivateKeyPEM(), "another kind");
 refused(certificate, key + key, "2 private keys");
 refused(certificate, "\n", "empty");
 refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");

@@ -30,7 +30,7 @@ private TestAuthority authority;
 
 @AfterEach void close() { log.close(); }
 
-private TlsFiles read(Issued own, String... more) { return new TlsFiles(authority.settings("required", own), more); }
+private TlsFiles read(Issued own, String... more) { return new TlsFiles(Credentials.bestEngine(), authority.settings("required", own), more); }
 
 private List<String> warnings() { return log.all().stream().filter(line -> line.startsWith("WARN")).toList(); }
 

@@ -1,5 +1,6 @@
 package io.kvorum.http.server;
 
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
@@ -89,8 +90,9 @@ if (!chain.isEmpty() && state.certified() == null) {
 // The engine does not look at the certificate of a session that is resumed.
 refuse(TlsPort.Refusal.FAILED, "the certificate has expired, or its authority was removed"); }
 if (!end()) { return; }
-if (session.getProtocol().equals("TLSv1.2")) {
+if (session.getProtocol().equals("TLSv1.2") && !(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
 // So a renegotiation fails before it costs anything. The JDK's switch for that holds for the whole process.
+// BoringSSL refuses by itself.
 tls.engine().setEnabledProtocols(new String[0]); }
 state.attachTo(context.channel());
 port.succeeded();

@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
 
 /**
  * The handshakes under way, and whose turn it is. A stranger can ask for a millisecond of arithmetic with one packet, so that is done
- * beside the event loop, by few threads, and for each source in turn. Used on the server's event loop.
+ * beside the event loop, few steps at a time, and for each source in turn. Used on the server's event loop.
  */
 final class Handshakes {
 private final int most;
@@ -23,16 +23,16 @@ private final Function<Runnable, Future<?>> workers;
 private final Map<String, Set<Place>> bySource = new HashMap<>();
 /** The source whose turn it is comes first. */
 private final Map<String, Queue<Place>> waiting = new LinkedHashMap<>();
-private int idleThreads;
+private int freeSteps;
 private int underWay;
 private long begun;
 
 /**
  * @param most under way at one time
- * @param threads tasks that may run at one time
+ * @param steps that the workers may have at one time
  * @param workers run a task on another thread, and tell of its end on this one
  */
-Handshakes(int most, int threads, Function<Runnable, Future<?>> workers) { this.most = most; this.idleThreads = threads; this.workers = workers; }
+Handshakes(int most, int steps, Function<Runnable, Future<?>> workers) { this.most = most; this.freeSteps = steps; this.workers = workers; }
 
 /**
  * There is always a place for a new one: the source that has most gives up its oldest.
@@ -52,13 +52,13 @@ return place;
 }
 
 private void work() {
-while (idleThreads > 0 && !waiting.isEmpty()) {
+while (freeSteps > 0 && !waiting.isEmpty()) {
 String source = waiting.keySet().iterator().next();
 Queue<Place> places = waiting.remove(source);
 Runnable task = places.remove().task;
 if (!places.isEmpty()) { waiting.put(source, places); }
-idleThreads--;
-workers.apply(task).onComplete(done -> { idleThreads++; work(); });
+freeSteps--;
+workers.apply(task).onComplete(done -> { freeSteps++; work(); });
 }
 }
 

@@ -1,5 +1,7 @@
 package io.kvorum.http.server;
 
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Credentials;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -22,7 +24,8 @@ import io.micrometer.core.instrument.Counter;
  */
 public final class TlsPort {
 private static final int MOST_HANDSHAKES = 2_048;
-private static final int MOST_THREADS = 4;
+/** In one turn of the loop. Each leaves it a little to do, and its requests wait for that. */
+private static final int STEPS = 8;
 private static final int IPV6_NETWORK_BYTES = 8;
 
 /** Why a connection was closed before its first request. */
@@ -43,13 +46,15 @@ public TlsPort(Supplier<Credentials> credentials, ServerLoad load, Context conte
 this.credentials = credentials;
 this.scheduler = scheduler;
 this.trail = trail;
-this.handshakes = new Handshakes(half(load.limits().open(), MOST_HANDSHAKES), half(Runtime.getRuntime().availableProcessors(), MOST_THREADS), task -> context.executeBlocking(Executors.callable(task), false));
+// The other half is for those who are in already.
+int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2));
+this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
 this.done = counter(meters, "ok");
 for (Refusal refusal : Refusal.values()) { refusals.put(refusal, counter(meters, refusal.name().toLowerCase(Locale.ROOT))); }
 }
 
-/** The other half is for those who are in already. */
-private static int half(int all, int most) { return Math.max(1, Math.min(most, all / 2)); }
+/** On one thread at a time. The timer lets the loop look at its sockets before the next step is begun. */
+private static Future<?> apart(Context context, Runnable step) { return context.executeBlocking(Executors.callable(step)).eventually(() -> context.owner().timer(1, TimeUnit.NANOSECONDS)); }
 
 private static Counter counter(MeterRegistry meters, String result) {
 return Counter.builder("kvorum.tls.handshakes").description("TLS handshakes of callers, by how they ended").tag("result", result).register(meters); }

@@ -1,5 +1,7 @@
 package io.kvorum.http.server;
 
+import io.kvorum.tls.Credentials;
+import io.netty.handler.ssl.SslProvider;
 import java.io.DataInputStream;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAuthority;
@@ -40,10 +42,12 @@ private TlsServer server;
 
 private void start(Transport transport, String... settings) {
 authority = new TestAuthority(directory);
-files = new TlsFiles(authority.settings("optional", authority.node("node1")));
+files = new TlsFiles(engine(), authority.settings("optional", authority.node("node1")));
 vertx = Vertx.builder().withTransport(transport).build();
 server = new TlsServer(vertx, files, settings);
 }
+
+SslProvider engine() { return Credentials.bestEngine(); }
 
 @AfterEach void close() throws IOException { await(vertx.close()); for (Socket socket : sockets) { socket.close(); } }
 
@@ -94,7 +98,7 @@ assertThatThrownBy(() -> ask(tls(authority.context(expired), "TLSv1.3"), "")).is
 server.awaitConnections(0);
 assertThat(server.requests).hasValue(0);
 assertThat(server.handshakes("failed")).isEqualTo(2);
-assertThat(server.refusals).hasSize(2).first().asString().contains("127.0.0.1", "cipher");
+assertThat(server.refusals).hasSize(2).first().asString().startsWith("127.0.0.1").containsIgnoringCase("cipher");
 }
 
 @Test void a_caller_may_change_keys_but_not_negotiate_again() throws IOException {
@@ -136,6 +140,16 @@ files.watch.look();
 
 assertThat(ask(kept, "")).isEqualTo("nobody");
 assertThat(ask(tls(shop, protocol), "")).isEqualTo("nobody");
+}
+
+@Test void a_key_of_rsa_does_too() throws IOException {
+start(Transport.NIO);
+authority.node("node1", builder -> builder.rsa2048().addSanDnsName("localhost"));
+files.watch.look();
+
+assertThat(files.renewals).hasSize(1);
+assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
+assertThat(ask(tls(authority.context(null), "TLSv1.2"), "")).isEqualTo("nobody");
 }
 
 @Test void silence_and_half_a_handshake_end_in_time() throws IOException {
