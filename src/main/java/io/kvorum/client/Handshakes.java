@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.failure.FailureCode;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -59,6 +60,21 @@ final class Handshakes {
                     + "); name the cluster's authority by --cacert or KvClientOptions.authorities";
         }
         return "the TLS handshake failed (" + root + "); check that the port speaks TLS 1.2 or 1.3, else use http://";
+    }
+
+    /** The JDK silently keeps back a certificate whose authority the node did not ask for. The node then says that nobody called. */
+    static KvClientException explainRefusal(KvClientException refusal, Credentials credentials) {
+        if (refusal.status() != FailureCode.UNAUTHENTICATED.status() || credentials.certificate() == null) {
+            return refusal;
+        }
+        String detail = refusal.detail()
+                + ". The client's certificate counts only over https, and from an authority in the node's tls.authoritiesFile or tls.clientAuthoritiesFile";
+        return new RejectedException(new Failure(
+                refusal.codeText(),
+                refusal.status(),
+                detail,
+                refusal.requestId().orElse(null),
+                null));
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> type) {

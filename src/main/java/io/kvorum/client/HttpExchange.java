@@ -129,7 +129,7 @@ final class HttpExchange<T> {
         int current = attempt;
         try {
             transport
-                    .request(requestOptions(share))
+                    .request(endpoint, requestOptions(share))
                     .onComplete(
                             request -> connected(current, share, request),
                             failure -> ifCurrent(current, () -> unreachable(failure)));
@@ -223,7 +223,7 @@ final class HttpExchange<T> {
         try {
             succeed(call.parser().apply(answer));
         } catch (KvClientException e) {
-            fail(e);
+            fail(Handshakes.explainRefusal(e, transport.options().credentials()));
         } catch (RuntimeException e) {
             unanswered(new IOException("the answer with status " + answer.status() + " is not one of Kvorum's", e));
         }

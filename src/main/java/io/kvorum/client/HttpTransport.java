@@ -8,15 +8,22 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 
 /** The connections of one client, shared by all its requests; each request is an {@link HttpExchange}. */
 final class HttpTransport {
@@ -38,6 +45,10 @@ final class HttpTransport {
     private final Connector connector;
     private final Endpoints endpoints;
     private final Authorization authorization;
+
+    /** Connections on which a node has taken the client's certificate. */
+    private final Set<HttpConnection> admitted =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     HttpTransport(Vertx vertx, KvClientOptions options) {
         this.vertx = vertx;
@@ -103,7 +114,7 @@ final class HttpTransport {
                 .setURI(endpoint.prefix() + HEALTH)
                 .setConnectTimeout(millis);
         try {
-            return request(question).compose(request -> answered(request, millis));
+            return connector.request(question).compose(request -> answered(request, millis));
         } catch (RuntimeException e) {
             // The client was closed meanwhile.
             return Future.failedFuture(e);
@@ -142,8 +153,38 @@ final class HttpTransport {
     }
 
     /** A request to one endpoint, once it has a connection. */
-    Future<HttpClientRequest> request(RequestOptions question) {
-        return connector.request(question);
+    Future<HttpClientRequest> request(Endpoint endpoint, RequestOptions question) {
+        Future<HttpClientRequest> connected = connector.request(question);
+        if (!endpoint.ssl() || options.credentials().certificate() == null) {
+            return connected;
+        }
+        return connected.compose(request -> admitted.contains(request.connection())
+                ? connected
+                : admit(endpoint, request, question.getConnectTimeout()).compose(taken -> connector.request(question)));
+    }
+
+    /**
+     * Spends the first request of a connection on a harmless question. With TLS 1.3 a node judges the certificate when the client is
+     * sending already, and its alert may get lost as it hangs up. A write would be left with an unknown outcome.
+     */
+    private Future<Void> admit(Endpoint endpoint, HttpClientRequest request, long millis) {
+        request.headers().clear();
+        return request.setMethod(HttpMethod.GET)
+                .setURI(endpoint.prefix() + HEALTH)
+                .idleTimeout(millis)
+                .send()
+                .compose(HttpClientResponse::end)
+                .andThen(answer -> {
+                    if (answer.succeeded()) {
+                        admitted.add(request.connection());
+                    }
+                })
+                .recover(
+                        failure -> Future.failedFuture(
+                                failure instanceof TimeoutException || Handshakes.refusedOurCertificate(failure)
+                                        ? failure
+                                        : new IOException(
+                                                "the node hung up after the handshake; check that the client's certificate has not expired and is for clientAuth")));
     }
 
     Authorization authorization() {

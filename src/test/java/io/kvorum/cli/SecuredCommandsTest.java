@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,29 @@ class SecuredCommandsTest extends CliTest {
         as("", "get", "--key=a%20b", cert, "--cert-key", ops.key().toString()).succeeded();
         as("", "count", "--key=" + ops.key(), cert).succeeded();
         as("", "count", cert).failed(2, "usage");
+    }
+
+    @Test
+    void a_certificate_of_another_authority_is_explained() {
+        TestAuthority.Issued ops = new TestAuthority(directory.resolve("other")).client("ops");
+        assertThat(as("", "get", "a", "--cert=" + ops.certificate(), "--key=" + ops.key())
+                        .failed(1, "unauthenticated")
+                        .err())
+                .contains("tls.clientAuthoritiesFile");
+    }
+
+    @Test
+    @Tag("long")
+    void a_write_with_an_expired_certificate_is_known_to_have_failed() {
+        TestAuthority.Issued old = authority.issue(
+                "old", "ops", client -> client.notAfter(Instant.now().minusSeconds(60)));
+        for (int i = 0; i < 10; i++) {
+            stdin = new byte[i % 2 == 0 ? 1 : 1_000_000];
+            assertThat(as("", "put", "a", "-", "--cert=" + old.certificate(), "--key=" + old.key())
+                            .failed(5, "unavailable")
+                            .err())
+                    .contains("client's certificate");
+        }
     }
 
     @Test

@@ -281,6 +281,10 @@ class CredentialsTest {
             await(client.get("k"));
         }
         assertThat(ports).hasSize(1);
+        assertThat(heard)
+                .as("one question without the token, then the requests")
+                .hasSize(4)
+                .containsOnlyOnce((String) null);
     }
 
     @Test
