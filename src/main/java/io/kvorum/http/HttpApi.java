@@ -1,7 +1,5 @@
 package io.kvorum.http;
 
-import io.netty.channel.Channel;
-import java.util.function.Consumer;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.KeyRequests;
 import io.kvorum.bus.NodeBus;
@@ -23,6 +21,7 @@ import io.kvorum.replication.ReadGate;
 import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.VertxScheduler;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.vertx.core.Future;
@@ -33,6 +32,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,10 +128,12 @@ public final class HttpApi {
     }
 
     /** Sets all handlers of a server that does not listen yet. */
-    public HttpServer attachTo(HttpServer server) { return attachTo(server, channel -> {}); }
+    public HttpServer attachTo(HttpServer server) {
+        return attachTo(server, channel -> {});
+    }
 
-/** The same, with something between HTTP and each socket: TLS. */
-public HttpServer attachTo(HttpServer server, Consumer<Channel> below) {
+    /** The same, with something between HTTP and each socket: TLS. */
+    public HttpServer attachTo(HttpServer server, Consumer<Channel> below) {
         return server.requestHandler(router)
                 .invalidRequestHandler(this::refuseUnreadable)
                 .connectionHandler(connection -> connections.opened(connection, below))

@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.tls.NodeCertificates;
 import io.kvorum.access.Audit;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
@@ -19,6 +18,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemNames;
 import io.kvorum.runtime.VertxNames;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.tls.NodeCertificates;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -44,8 +44,9 @@ final class CoordinatorVerticle extends VerticleBase {
     private final ReplicationMeters meters;
     private final RequestMemory memory;
     private final AccessControl access;
-/** Null without TLS. */
-private final NodeCertificates certificates;
+    /** Null without TLS. */
+    private final NodeCertificates certificates;
+
     private HttpWire wire;
     private CoordinatorService.Ports ports;
     private volatile Discovery discovery;
@@ -67,7 +68,8 @@ private final NodeCertificates certificates;
             MeterRegistry registry,
             ReplicationMeters meters,
             RequestMemory memory,
-            AccessControl access, NodeCertificates certificates) {
+            AccessControl access,
+            NodeCertificates certificates) {
         this.config = config;
         this.stored = stored;
         this.address = address;
@@ -77,7 +79,8 @@ private final NodeCertificates certificates;
         this.registry = registry;
         this.meters = meters;
         this.memory = memory;
-        this.access = access; this.certificates = certificates;
+        this.access = access;
+        this.certificates = certificates;
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.http.server.TlsPort;
-import io.kvorum.runtime.VertxScheduler;
-import io.kvorum.tls.NodeCertificates;
 import io.kvorum.config.Address;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
@@ -10,7 +7,10 @@ import io.kvorum.http.HttpApi;
 import io.kvorum.http.TakenCalls;
 import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
+import io.kvorum.http.server.TlsPort;
 import io.kvorum.port.Clock;
+import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.tls.NodeCertificates;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -34,8 +34,9 @@ final class HttpVerticle extends VerticleBase {
     private final TakenCalls taken;
     private final ServerLoad load;
     private final AccessControl access;
-/** Null without TLS. */
-private final NodeCertificates certificates;
+    /** Null without TLS. */
+    private final NodeCertificates certificates;
+
     private final String version;
     private HttpApi api;
     private HttpServer server;
@@ -49,7 +50,8 @@ private final NodeCertificates certificates;
             NodeView view,
             TakenCalls taken,
             ServerLoad load,
-            AccessControl access, NodeCertificates certificates,
+            AccessControl access,
+            NodeCertificates certificates,
             String version) {
         this.config = config;
         this.clock = clock;
@@ -58,7 +60,8 @@ private final NodeCertificates certificates;
         this.view = view;
         this.taken = taken;
         this.load = load;
-        this.access = access; this.certificates = certificates;
+        this.access = access;
+        this.certificates = certificates;
         this.version = version;
     }
 
@@ -82,7 +85,8 @@ private final NodeCertificates certificates;
                 load,
                 access,
                 version);
-        HttpServer bare = vertx.createHttpServer(api.serverOptions()); server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
+        HttpServer bare = vertx.createHttpServer(api.serverOptions());
+        server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
         return listenAlone()
                 .onSuccess(listening -> actualPort = listening.actualPort())
                 .recover(failure -> Future.failedFuture(new IOException(
@@ -93,9 +97,17 @@ private final NodeCertificates certificates;
                         failure)));
     }
 
-    private TlsPort tlsPort() { return new TlsPort(certificates, load, context, new VertxScheduler(vertx, context, clock), registry, (from, why) -> access.audit().refused(from, "code", "tls_handshake", "detail", why)); }
+    private TlsPort tlsPort() {
+        return new TlsPort(
+                certificates,
+                load,
+                context,
+                new VertxScheduler(vertx, context, clock),
+                registry,
+                (from, why) -> access.audit().refused(from, "code", "tls_handshake", "detail", why));
+    }
 
-/**
+    /**
      * Vert.x does not fail the second of two servers at one host and port, it hands out the connections in turn: a key put at
      * one would be looked for at the other. It tells them apart by the host's name, so this one listens under a name that
      * nobody else has, and the system refuses whoever comes second.

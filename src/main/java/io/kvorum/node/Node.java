@@ -1,8 +1,6 @@
 package io.kvorum.node;
 
-import io.kvorum.tls.Credentials;
 import io.kvorum.access.Audit;
-import io.kvorum.tls.NodeCertificates;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
@@ -19,6 +17,8 @@ import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCertificates;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -60,8 +60,9 @@ public final class Node {
     private final NodeState state = new NodeState(clock);
     private final NodeView view;
     private final AccessControl access;
-/** Null without TLS. */
-private final NodeCertificates certificates;
+    /** Null without TLS. */
+    private final NodeCertificates certificates;
+
     private final TakenCalls taken = new TakenCalls();
     private final FileWatch files = new FileWatch();
     private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory());
@@ -84,7 +85,10 @@ private final NodeCertificates certificates;
         this.config = config;
         this.salvage = salvage;
         this.view = new NodeView(config.node().id(), config.quorum().n());
-        this.access = new AccessControl(config, clock, registry); this.certificates = config.tls().isOn() ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce)) : null;
+        this.access = new AccessControl(config, clock, registry);
+        this.certificates = config.tls().isOn()
+                ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce))
+                : null;
     }
 
     /**
@@ -127,7 +131,8 @@ private final NodeCertificates certificates;
         StorageSettings storage = NodeOptions.storage(config, salvage);
         JvmMeters.register(registry);
         ServerLoad load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
-        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, certificates, BuildVersion.read());
+        http = new HttpVerticle(
+                config, clock, registry, state, view, taken, load, access, certificates, BuildVersion.read());
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> deploy(http))
@@ -154,8 +159,12 @@ private final NodeCertificates certificates;
 
     /** Reads the files that the settings name, and goes on to look whether they change. */
     private Void watchFiles() {
-        if (certificates == null) { NodeCertificates.showNone(registry); } else { certificates.watch(files, Credentials.bestEngine(), registry); }
-access.watch(files, vertx);
+        if (certificates == null) {
+            NodeCertificates.showNone(registry);
+        } else {
+            certificates.watch(files, Credentials.bestEngine(), registry);
+        }
+        access.watch(files, vertx);
         StartingAccess.requireShut(config, access);
         if (config.isGuarded()) {
             StartingAccess.audit(config);
@@ -172,15 +181,30 @@ access.watch(files, vertx);
         return null;
     }
 
-    private void lookAtFiles() { files.look(); if (certificates != null) { certificates.remind(); } }
+    private void lookAtFiles() {
+        files.look();
+        if (certificates != null) {
+            certificates.remind();
+        }
+    }
 
-private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
+    private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
         StoredState.Ports ports = new StoredState.Ports(disk, clock, entropy, salvage);
         StoredState stored = StoredState.read(ports, config, address(), recovered);
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
         coordinator = new CoordinatorVerticle(
-                config, stored, address(), view, clock, entropy, registry, replicationMeters, memory, access, certificates);
+                config,
+                stored,
+                address(),
+                view,
+                clock,
+                entropy,
+                registry,
+                replicationMeters,
+                memory,
+                access,
+                certificates);
         return coordinator;
     }
 

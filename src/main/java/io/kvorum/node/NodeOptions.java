@@ -1,15 +1,12 @@
 package io.kvorum.node;
 
-import io.kvorum.config.TlsMode;
-import io.kvorum.peer.Dialer;
-import io.kvorum.peer.TlsDialer;
-import io.kvorum.tls.Credentials;
-import io.kvorum.tls.PeerEngines;
-import java.util.function.Supplier;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.TlsMode;
+import io.kvorum.peer.Dialer;
 import io.kvorum.peer.HttpWire;
 import io.kvorum.peer.PeerSettings;
+import io.kvorum.peer.TlsDialer;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
@@ -19,6 +16,8 @@ import io.kvorum.replication.Retention;
 import io.kvorum.runtime.HeapRegions;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.tls.Credentials;
+import io.kvorum.tls.PeerEngines;
 import io.kvorum.version.Build;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -26,6 +25,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** From the configuration to what each room wants to know of it. */
 public final class NodeOptions {
@@ -108,16 +108,26 @@ public final class NodeOptions {
     }
 
     /** @param credentials null without TLS */
-static HttpWire wire(Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, Names names, Clock clock, Scheduler scheduler) {
+    static HttpWire wire(
+            Vertx vertx,
+            KvorumConfig config,
+            Supplier<Credentials> credentials,
+            Names names,
+            Clock clock,
+            Scheduler scheduler) {
         return new HttpWire(
                 httpClient(vertx, config, credentials, CONNECTIONS_PER_PEER),
-                httpClient(vertx, config, credentials, FORWARDS_PER_PEER), credentials == null ? Dialer.PLAIN : new TlsDialer(credentials, config.tls().mode() == TlsMode.OPTIONAL, clock),
+                httpClient(vertx, config, credentials, FORWARDS_PER_PEER),
+                credentials == null
+                        ? Dialer.PLAIN
+                        : new TlsDialer(credentials, config.tls().mode() == TlsMode.OPTIONAL, clock),
                 names,
                 clock,
                 scheduler);
     }
 
-    private static HttpClient httpClient(Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, int connectionsPerPeer) {
+    private static HttpClient httpClient(
+            Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, int connectionsPerPeer) {
         HttpClientOptions options = new HttpClientOptions()
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
@@ -126,8 +136,15 @@ static HttpWire wire(Vertx vertx, KvorumConfig config, Supplier<Credentials> cre
                 .setConnectTimeout((int) config.quorum().peerTimeoutMs())
                 .setIdleTimeout((int) (2 * config.quorum().maxTimeoutMs()))
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
-        if (credentials != null) { options.setSsl(true).setSslEngineOptions(new PeerEngines(credentials)); }
-PoolOptions pool = new PoolOptions().setHttp1MaxSize(connectionsPerPeer).setMaxWaitQueueSize(POOL_QUEUE);
-        return vertx.httpClientBuilder().with(options).with(pool).build();
+        if (credentials != null) {
+            options.setSsl(true).setSslEngineOptions(new PeerEngines(credentials));
+        }
+        PoolOptions pool = new PoolOptions().setHttp1MaxSize(connectionsPerPeer).setMaxWaitQueueSize(POOL_QUEUE);
+        return vertx.httpClientBuilder()
+                .with(options)
+                .with(pool)
+                // The call that is under way hears of a failure. Without a handler Vert.x would log it as an error too.
+                .withConnectHandler(connection -> connection.exceptionHandler(failure -> {}))
+                .build();
     }
 }

@@ -33,7 +33,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private final HttpClient client;
     private final HttpClient forwards;
     private final Dialer dialer;
-private final KnownAddresses addresses;
+    private final KnownAddresses addresses;
     private final Clock clock;
 
     /**
@@ -44,7 +44,9 @@ private final KnownAddresses addresses;
      * @param names finds out where the peers' names lead: not the clients, whose way is up to the application that made
      *     Vert.x
      */
-    public HttpWire(HttpClient client, HttpClient forwards, Dialer dialer, Names names, Clock clock, Scheduler scheduler) { this.dialer = dialer;
+    public HttpWire(
+            HttpClient client, HttpClient forwards, Dialer dialer, Names names, Clock clock, Scheduler scheduler) {
+        this.dialer = dialer;
         this.client = client;
         this.forwards = forwards;
         this.addresses = new KnownAddresses(names, clock, scheduler);
@@ -52,14 +54,22 @@ private final KnownAddresses addresses;
     }
 
     /** Without TLS. */
-public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) { this(client, forwards, Dialer.PLAIN, names, clock, scheduler); }
+    public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) {
+        this(client, forwards, Dialer.PLAIN, names, clock, scheduler);
+    }
 
-@Override public Future<Reply> call(Call call) {
-return send(call).compose(reply -> asksForTls(reply) && dialer.turnToTls() ? send(call) : Future.succeededFuture(reply)); }
+    @Override
+    public Future<Reply> call(Call call) {
+        return send(call)
+                .compose(reply -> asksForTls(reply) && dialer.turnToTls() ? send(call) : Future.succeededFuture(reply));
+    }
 
-private static boolean asksForTls(Reply reply) { return reply.status() == FailureCode.TLS_REQUIRED.status() && PeerHttp.problem(reply).code() == FailureCode.TLS_REQUIRED; }
+    private static boolean asksForTls(Reply reply) {
+        return reply.status() == FailureCode.TLS_REQUIRED.status()
+                && PeerHttp.problem(reply).code() == FailureCode.TLS_REQUIRED;
+    }
 
-private Future<Reply> send(Call call) {
+    private Future<Reply> send(Call call) {
         HostAndPort target = target(call.address());
         boolean forward = PeerCalls.isForward(call.path());
         return connect(call, target, forward ? forwards : client)
@@ -72,13 +82,18 @@ private Future<Reply> send(Call call) {
                             return call.body() == null ? request.send() : request.send(call.body());
                         },
                         failure -> Future.failedFuture(unsent(failure, forward)))
-                .compose(response -> {
-                    if (!isWhoWasMeant(call, response)) {
-                        String address =
-                                response.request().connection().remoteAddress().hostAddress();
-                        addresses.tryLast(target.host(), address);
-                    }
-                    return response.body().map(body -> new HttpReply(response, body)); }, failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
+                .compose(
+                        response -> {
+                            if (!isWhoWasMeant(call, response)) {
+                                String address = response.request()
+                                        .connection()
+                                        .remoteAddress()
+                                        .hostAddress();
+                                addresses.tryLast(target.host(), address);
+                            }
+                            return response.body().map(body -> new HttpReply(response, body));
+                        },
+                        failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
     }
 
     /**
@@ -98,7 +113,8 @@ private Future<Reply> send(Call call) {
                 .setURI(call.path())
                 .setTimeout(call.timeoutMillis());
         String node = call.headers().get(InternalHeaders.RECEIVER);
-if (isLiteral(target.host())) { return dialer.dial(through, options, node);
+        if (isLiteral(target.host())) {
+            return dialer.dial(through, options, node);
         }
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
         return addresses

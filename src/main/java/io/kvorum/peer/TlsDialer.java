@@ -1,24 +1,22 @@
 package io.kvorum.peer;
 
-import java.net.ConnectException;
 import io.kvorum.access.Certified;
-import io.vertx.core.http.RequestOptions;
+import io.kvorum.port.Clock;
 import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
-
-import io.kvorum.port.Clock;
 
 /**
  * Calls with TLS, and only the node that is meant. Where TLS is optional, a peer that answers a handshake in plain HTTP is called in
@@ -26,94 +24,129 @@ import io.kvorum.port.Clock;
  * connections, so TLS is tried again whenever a plain one ends.
  */
 public final class TlsDialer implements Dialer {
-/** In case that something between the nodes keeps connections open. */
-private static final long PLAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-/** After a renewal connections end one by one, so that calls do not wait for all handshakes at once. */
-private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** In case that something between the nodes keeps connections open. */
+    private static final long PLAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** After a renewal connections end one by one, so that calls do not wait for all handshakes at once. */
+    private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-private final Supplier<Credentials> credentials;
-private final boolean isOptional;
-private final Clock clock;
-private final Map<String, Long> plainSince = new HashMap<>();
-private final Map<HttpConnection, Known> connections = new HashMap<>();
-private Credentials inForce;
+    private final Supplier<Credentials> credentials;
+    private final boolean isOptional;
+    private final Clock clock;
+    private final Map<String, Long> plainSince = new HashMap<>();
+    private final Map<HttpConnection, Known> connections = new HashMap<>();
+    private Credentials inForce;
 
-/** @param isOptional whether peers without TLS are called too */
-public TlsDialer(Supplier<Credentials> credentials, boolean isOptional, Clock clock) { this.credentials = credentials; this.isOptional = isOptional; this.clock = clock; }
+    /** @param isOptional whether peers without TLS are called too */
+    public TlsDialer(Supplier<Credentials> credentials, boolean isOptional, Clock clock) {
+        this.credentials = credentials;
+        this.isOptional = isOptional;
+        this.clock = clock;
+    }
 
-@Override public Future<HttpClientRequest> dial(HttpClient client, RequestOptions options, String node) {
-if (isPlain(options)) { return plain(client, options); }
-return client.request(options.setSsl(true)).compose(request -> checked(request, client, options, node), failure -> {
-if (isOptional && TlsFailures.meansPlain(failure)) {
-plainSince.put(address(options), clock.nanoTime());
-return plain(client, options);
-}
-return Future.failedFuture(TlsFailures.ofHandshake(failure, options.getHost()));
-});
-}
+    @Override
+    public Future<HttpClientRequest> dial(HttpClient client, RequestOptions options, String node) {
+        if (isPlain(options)) {
+            return plain(client, options);
+        }
+        return client.request(options.setSsl(true))
+                .compose(request -> checked(request, client, options, node), failure -> {
+                    if (isOptional && TlsFailures.meansPlain(failure)) {
+                        plainSince.put(address(options), clock.nanoTime());
+                        return plain(client, options);
+                    }
+                    return Future.failedFuture(TlsFailures.ofHandshake(failure, options.getHost()));
+                });
+    }
 
-@Override public boolean turnToTls() { plainSince.clear(); return true; }
+    @Override
+    public boolean turnToTls() {
+        plainSince.clear();
+        return true;
+    }
 
-private boolean isPlain(RequestOptions options) {
-if (plainSince.isEmpty()) { return false; }
-long now = clock.nanoTime();
-plainSince.values().removeIf(since -> now - since > PLAIN_NANOS);
-return plainSince.containsKey(address(options));
-}
+    private boolean isPlain(RequestOptions options) {
+        if (plainSince.isEmpty()) {
+            return false;
+        }
+        long now = clock.nanoTime();
+        plainSince.values().removeIf(since -> now - since > PLAIN_NANOS);
+        return plainSince.containsKey(address(options));
+    }
 
-/** One name may lead to several nodes. */
-private static String address(RequestOptions options) {
-return (options.getServer() instanceof SocketAddress found ? found.host() : options.getHost()) + ":" + options.getPort(); }
+    /** One name may lead to several nodes. */
+    private static String address(RequestOptions options) {
+        return (options.getServer() instanceof SocketAddress found ? found.host() : options.getHost()) + ":"
+                + options.getPort();
+    }
 
-private Future<HttpClientRequest> plain(HttpClient client, RequestOptions options) {
-String address = address(options);
-return client.request(options.setSsl(false)).andThen(dialed -> {
-if (dialed.succeeded()) { dialed.result().connection().closeHandler(closed -> plainSince.remove(address)); }
-else if (dialed.cause() instanceof IOException) { plainSince.remove(address); }
-});
-}
+    private Future<HttpClientRequest> plain(HttpClient client, RequestOptions options) {
+        String address = address(options);
+        return client.request(options.setSsl(false)).andThen(dialed -> {
+            if (dialed.succeeded()) {
+                dialed.result().connection().closeHandler(closed -> plainSince.remove(address));
+            } else if (dialed.cause() instanceof IOException) {
+                plainSince.remove(address);
+            }
+        });
+    }
 
-private Future<HttpClientRequest> checked(HttpClientRequest request, HttpClient client, RequestOptions options, String node) {
-noticeRenewal();
-if (!connections.containsKey(request.connection()) && request.connection().sslSession() == null) { return Future.failedFuture(new ConnectException("it has closed the connection")); }
-Known known = connections.computeIfAbsent(request.connection(), this::meet);
-if (known.endNanos != null && clock.nanoTime() - known.endNanos >= 0) { return hangUp(request).transform(closed -> dial(client, options, node)); }
-if (!inForce.knowsNodes() || (known.node != null && (node == null || node.equals(known.node)))) { return Future.succeededFuture(request); }
-hangUp(request);
-return Future.failedFuture(TlsFailures.ofStranger(known.node, node));
-}
+    private Future<HttpClientRequest> checked(
+            HttpClientRequest request, HttpClient client, RequestOptions options, String node) {
+        noticeRenewal();
+        if (!connections.containsKey(request.connection())
+                && request.connection().sslSession() == null) {
+            return Future.failedFuture(new ConnectException("it has closed the connection"));
+        }
+        Known known = connections.computeIfAbsent(request.connection(), this::meet);
+        if (known.endNanos != null && clock.nanoTime() - known.endNanos >= 0) {
+            return hangUp(request).transform(closed -> dial(client, options, node));
+        }
+        if (!inForce.knowsNodes() || (known.node != null && (node == null || node.equals(known.node)))) {
+            return Future.succeededFuture(request);
+        }
+        hangUp(request);
+        return Future.failedFuture(TlsFailures.ofStranger(known.node, node));
+    }
 
-private Known meet(HttpConnection connection) {
-// The call that is under way hears of it. Without a handler Vert.x would log it too.
-connection.exceptionHandler(failure -> {}); connection.closeHandler(closed -> connections.remove(connection));
-SSLSession session = connection.sslSession();
-Known known = new Known();
+    private Known meet(HttpConnection connection) {
+        connection.closeHandler(closed -> connections.remove(connection));
+        SSLSession session = connection.sslSession();
+        Known known = new Known();
 
-if (inForce.supersedes(session)) { known.endNanos = clock.nanoTime(); return known; }
-Certified peer = inForce.certified(Certificates.ofPeer(session));
-known.node = peer != null && peer.isOfNode() ? peer.commonName() : null;
-return known;
-}
+        if (inForce.supersedes(session)) {
+            known.endNanos = clock.nanoTime();
+            return known;
+        }
+        Certified peer = inForce.certified(Certificates.ofPeer(session));
+        known.node = peer != null && peer.isOfNode() ? peer.commonName() : null;
+        return known;
+    }
 
-/** Pings would keep a connection for ever, and with it a certificate that expires or an authority that was removed. */
-private void noticeRenewal() {
-Credentials latest = credentials.get();
-if (latest == inForce) { return; }
-inForce = latest;
-long end = clock.nanoTime();
-for (Known known : connections.values()) {
-if (known.endNanos == null) { known.endNanos = end; }
-end += RENEWAL_NANOS / connections.size();
-}
-}
+    /** Pings would keep a connection for ever, and with it a certificate that expires or an authority that was removed. */
+    private void noticeRenewal() {
+        Credentials latest = credentials.get();
+        if (latest == inForce) {
+            return;
+        }
+        inForce = latest;
+        long end = clock.nanoTime();
+        for (Known known : connections.values()) {
+            if (known.endNanos == null) {
+                known.endNanos = end;
+            }
+            end += RENEWAL_NANOS / connections.size();
+        }
+    }
 
-private static Future<Void> hangUp(HttpClientRequest request) { return request.exceptionHandler(closed -> {}).connection().close(); }
+    private static Future<Void> hangUp(HttpClientRequest request) {
+        return request.exceptionHandler(closed -> {}).connection().close();
+    }
 
-/** Of one connection. */
-private static final class Known {
-/** Whose certificate the peer showed; null for one that is no node's. */
-private String node;
-/** From when on it takes no call; null while its credentials are in force. */
-private Long endNanos;
-}
+    /** Of one connection. */
+    private static final class Known {
+        /** Whose certificate the peer showed; null for one that is no node's. */
+        private String node;
+        /** From when on it takes no call; null while its credentials are in force. */
+        private Long endNanos;
+    }
 }

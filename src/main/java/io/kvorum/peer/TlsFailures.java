@@ -1,64 +1,102 @@
 package io.kvorum.peer;
 
+import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import io.netty.handler.ssl.NotSslRecordException;
 
 /** What an operator has to mend when TLS with a peer fails. Each is a {@link ConnectException}, for the peer has read no call. */
 final class TlsFailures {
-/** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
-private static final Pattern REFUSAL = Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
+    /** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
+    private static final Pattern REFUSAL =
+            Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
 
-private TlsFailures() {}
+    private TlsFailures() {}
 
-/** Whether the peer answered the handshake with something else than TLS. */
-static boolean meansPlain(Throwable failure) { return has(failure, NotSslRecordException.class); }
+    /** Whether the peer answered the handshake with something else than TLS. */
+    static boolean meansPlain(Throwable failure) {
+        return has(failure, NotSslRecordException.class);
+    }
 
-/** Of a connection that could not be made; what has nothing to do with TLS stays as it is. */
-static Throwable ofHandshake(Throwable failure, String host) {
-if (meansPlain(failure)) { return unsent("it does not speak TLS, and tls.mode is required here: set tls.mode=optional on all nodes first", failure); }
-if (has(failure, CertificateExpiredException.class) || has(failure, CertificateNotYetValidException.class)) {
-return unsent("its certificate is not valid now (" + reason(failure) + "): renew it, or check the clocks", failure); }
-if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
-return unsent("its certificate is not trusted (" + reason(failure) + "): tls.authoritiesFile here must hold its authority, and its tls.certificateFile the chain", failure); }
-if (has(failure, CertificateException.class)) {
-return unsent("its certificate does not do (" + reason(failure) + "): it needs " + host + " among its subject alternative names, and the usage serverAuth", failure); }
-return has(failure, SSLException.class) && !isRefusal(failure) ? unsent("the TLS handshake failed (" + reason(failure) + "): see the log of that node", failure) : ofCall(failure);
-}
+    /** Of a connection that could not be made; what has nothing to do with TLS stays as it is. */
+    static Throwable ofHandshake(Throwable failure, String host) {
+        if (meansPlain(failure)) {
+            return unsent(
+                    "it does not speak TLS, and tls.mode is required here: set tls.mode=optional on all nodes first",
+                    failure);
+        }
+        if (has(failure, CertificateExpiredException.class) || has(failure, CertificateNotYetValidException.class)) {
+            return unsent(
+                    "its certificate is not valid now (" + reason(failure) + "): renew it, or check the clocks",
+                    failure);
+        }
+        if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
+            return unsent(
+                    "its certificate is not trusted (" + reason(failure)
+                            + "): tls.authoritiesFile here must hold its authority, and its tls.certificateFile the chain",
+                    failure);
+        }
+        if (has(failure, CertificateException.class)) {
+            return unsent(
+                    "its certificate does not do (" + reason(failure) + "): it needs " + host
+                            + " among its subject alternative names, and the usage serverAuth",
+                    failure);
+        }
+        return has(failure, SSLException.class) && !isRefusal(failure)
+                ? unsent("the TLS handshake failed (" + reason(failure) + "): see the log of that node", failure)
+                : ofCall(failure);
+    }
 
-/** Of a call that was written. In TLS 1.3 the caller hears only then that its certificate is refused. */
-static Throwable ofCall(Throwable failure) {
-return isRefusal(failure) ? unsent("it refuses this node's certificate (" + reason(failure) + "): tls.certificateFile here must be valid, and of an authority in its tls.authoritiesFile", failure) : failure; }
+    /** Of a call that was written. In TLS 1.3 the caller hears only then that its certificate is refused. */
+    static Throwable ofCall(Throwable failure) {
+        return isRefusal(failure)
+                ? unsent(
+                        "it refuses this node's certificate (" + reason(failure)
+                                + "): tls.certificateFile here must be valid, and of an authority in its tls.authoritiesFile",
+                        failure)
+                : failure;
+    }
 
-/** @param found whose certificate the peer has; null for one that is no node's */
-static ConnectException ofStranger(String found, String meant) {
-return unsent(found == null ? "its certificate is no node's: it needs the node's id as its one common name, the usages serverAuth and clientAuth," 
-+ " and an authority in tls.authoritiesFile"
-: "its certificate is that of " + found + ", not of " + meant + ": check the address, and that the common name is the node's id", null); }
+    /** @param found whose certificate the peer has; null for one that is no node's */
+    static ConnectException ofStranger(String found, String meant) {
+        return unsent(
+                found == null
+                        ? "its certificate is no node's: it needs the node's id as its one common name, the usages serverAuth and clientAuth,"
+                                + " and an authority in tls.authoritiesFile"
+                        : "its certificate is that of " + found + ", not of " + meant
+                                + ": check the address, and that the common name is the node's id",
+                null);
+    }
 
-private static boolean isRefusal(Throwable failure) { return has(failure, SSLException.class) && REFUSAL.matcher(reason(failure)).find(); }
+    private static boolean isRefusal(Throwable failure) {
+        return has(failure, SSLException.class)
+                && REFUSAL.matcher(reason(failure)).find();
+    }
 
-private static ConnectException unsent(String why, Throwable cause) {
-// Names in a certificate are a stranger's text.
-ConnectException unsent = new ConnectException(why.replaceAll("\\p{C}", "?"));
-unsent.initCause(cause);
-return unsent;
-}
+    private static ConnectException unsent(String why, Throwable cause) {
+        // Names in a certificate are a stranger's text.
+        ConnectException unsent = new ConnectException(why.replaceAll("\\p{C}", "?"));
+        unsent.initCause(cause);
+        return unsent;
+    }
 
-private static boolean has(Throwable failure, Class<?> kind) { return causes(failure).anyMatch(kind::isInstance); }
+    private static boolean has(Throwable failure, Class<?> kind) {
+        return causes(failure).anyMatch(kind::isInstance);
+    }
 
-private static String reason(Throwable failure) {
-Throwable root = causes(failure).reduce(failure, (outer, inner) -> inner);
-return Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
-}
+    private static String reason(Throwable failure) {
+        Throwable root = causes(failure).reduce(failure, (outer, inner) -> inner);
+        return Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
+    }
 
-private static Stream<Throwable> causes(Throwable failure) { return Stream.iterate(failure, Objects::nonNull, Throwable::getCause); }
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
 }

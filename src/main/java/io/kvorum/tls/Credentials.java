@@ -1,88 +1,125 @@
 package io.kvorum.tls;
 
-import java.io.IOException;
+import io.kvorum.access.Certified;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslX509KeyManagerFactory;
-import java.security.GeneralSecurityException;
-import io.kvorum.access.Certified;
-import java.util.List;
-import java.security.cert.X509Certificate;
-import java.security.cert.Certificate;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLSession;
-import javax.net.ssl.SSLException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /**
  * What one reading of the files yields: whom the node shows itself as, and whom it believes. Each has sessions of its own, so none is
  * resumed after a change. Callable from any thread.
  */
 public final class Credentials {
-private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
-/** All with forward secrecy and AEAD. */
-private static final List<String> CIPHERS = List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256",
-"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
-"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
-private static final int SESSIONS = 2_048;
-private static final int SESSION_SECONDS = 3_600;
+    private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+    /** All with forward secrecy and AEAD. */
+    private static final List<String> CIPHERS = List.of(
+            "TLS_AES_128_GCM_SHA256",
+            "TLS_AES_256_GCM_SHA384",
+            "TLS_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-private final Identity identity;
-private final Authorities authorities;
-private final SslContext server;
-private final SslContext client;
+    private static final int SESSIONS = 2_048;
+    private static final int SESSION_SECONDS = 3_600;
 
-Credentials(Identity identity, Authorities authorities, SslProvider engine) {
-this.identity = identity;
-this.authorities = authorities;
-KeyManagerFactory keys = identity.keyManagers();
-SslContextBuilder serving = engine == SslProvider.OPENSSL && identity.key().getAlgorithm().equals("RSA") ? signingApart(identity) : SslContextBuilder.forServer(keys);
-authorities.forCallers().ifPresent(trust -> serving.trustManager(trust).clientAuth(ClientAuth.OPTIONAL));
-SslContextBuilder calling = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
-authorities.forNodes().ifPresent(calling::trustManager);
-if (Certificates.hasUsageOfNode(identity.certificate())) {
-// One for servers only would end the handshake, where the cluster's secret may do.
-calling.keyManager(keys); }
-this.server = built(serving.sslProvider(engine));
-this.client = built(calling.sslProvider(engine));
-}
+    private final Identity identity;
+    private final Authorities authorities;
+    private final SslContext server;
+    private final SslContext client;
 
-/** BoringSSL where its library can be loaded, else the JDK's, which is much slower. Blocks the first time. */
-public static SslProvider bestEngine() { return "BoringSSL".equals(OpenSsl.versionString()) ? SslProvider.OPENSSL : SslProvider.JDK; }
+    Credentials(Identity identity, Authorities authorities, SslProvider engine) {
+        this.identity = identity;
+        this.authorities = authorities;
+        KeyManagerFactory keys = identity.keyManagers();
+        SslContextBuilder serving =
+                engine == SslProvider.OPENSSL && identity.key().getAlgorithm().equals("RSA")
+                        ? signingApart(identity)
+                        : SslContextBuilder.forServer(keys);
+        authorities.forCallers().ifPresent(trust -> serving.trustManager(trust).clientAuth(ClientAuth.OPTIONAL));
+        SslContextBuilder calling = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
+        authorities.forNodes().ifPresent(calling::trustManager);
+        if (Certificates.hasUsageOfNode(identity.certificate())) {
+            // One for servers only would end the handshake, where the cluster's secret may do.
+            calling.keyManager(keys);
+        }
+        this.server = built(serving.sslProvider(engine));
+        this.client = built(calling.sslProvider(engine));
+    }
 
-private static SslContextBuilder signingApart(Identity identity) {
-try { return SslContextBuilder.forServer(OpenSslX509KeyManagerFactory.newKeyless(identity.chain().toArray(X509Certificate[]::new))).option(OpenSslContextOption.PRIVATE_KEY_METHOD, new RsaSigner(identity.key())); }
-catch (GeneralSecurityException | IOException e) { throw new IllegalStateException("BoringSSL does not take the certificate", e); }
-}
+    /** BoringSSL where its library can be loaded, else the JDK's, which is much slower. Blocks the first time. */
+    public static SslProvider bestEngine() {
+        return "BoringSSL".equals(OpenSsl.versionString()) ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
 
-private static SslContext built(SslContextBuilder builder) {
-try {
-return builder.protocols(PROTOCOLS).ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE).sessionCacheSize(SESSIONS).sessionTimeout(SESSION_SECONDS).build();
-} catch (SSLException e) { throw new IllegalArgumentException("TLS cannot be set up with these files: " + e.getMessage(), e); }
-}
+    private static SslContextBuilder signingApart(Identity identity) {
+        try {
+            return SslContextBuilder.forServer(OpenSslX509KeyManagerFactory.newKeyless(
+                            identity.chain().toArray(X509Certificate[]::new)))
+                    .option(OpenSslContextOption.PRIVATE_KEY_METHOD, new RsaSigner(identity.key()));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("BoringSSL does not take the certificate", e);
+        }
+    }
 
-Identity identity() { return identity; }
+    private static SslContext built(SslContextBuilder builder) {
+        try {
+            return builder.protocols(PROTOCOLS)
+                    .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                    .sessionCacheSize(SESSIONS)
+                    .sessionTimeout(SESSION_SECONDS)
+                    .build();
+        } catch (SSLException e) {
+            throw new IllegalArgumentException("TLS cannot be set up with these files: " + e.getMessage(), e);
+        }
+    }
 
-Authorities authorities() { return authorities; }
+    Identity identity() {
+        return identity;
+    }
 
-/** For connections that come in. */
-public SslContext server() { return server; }
+    Authorities authorities() {
+        return authorities;
+    }
 
-SslContext client() { return client; }
+    /** For connections that come in. */
+    public SslContext server() {
+        return server;
+    }
 
-/** What a caller's chain says; null when it is empty or no authority vouches for it now. */
-public Certified certified(List<X509Certificate> chain) { return authorities.certified(chain); }
+    SslContext client() {
+        return client;
+    }
 
-/** Whether certificates say which node somebody is. */
-public boolean knowsNodes() { return !authorities.ofCluster().isEmpty(); }
+    /** What a caller's chain says; null when it is empty or no authority vouches for it now. */
+    public Certified certified(List<X509Certificate> chain) {
+        return authorities.certified(chain);
+    }
 
-/** Whether this side of a connection showed a certificate that has been replaced since. */
-public boolean supersedes(SSLSession session) {
-Certificate[] shown = session.getLocalCertificates();
-return shown != null && !shown[0].equals(identity.certificate());
-}
+    /** Whether certificates say which node somebody is. */
+    public boolean knowsNodes() {
+        return !authorities.ofCluster().isEmpty();
+    }
+
+    /** Whether this side of a connection showed a certificate that has been replaced since. */
+    public boolean supersedes(SSLSession session) {
+        Certificate[] shown = session.getLocalCertificates();
+        return shown != null && !shown[0].equals(identity.certificate());
+    }
 }

@@ -1,95 +1,121 @@
 package io.kvorum.tls;
 
-import java.security.interfaces.ECPublicKey;
 import io.kvorum.runtime.NamedFile;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.security.cert.X509Certificate;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.KeyStore;
 import java.security.Signature;
-import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 
 /** A certificate with its chain, and the key that is known to belong to it. */
 public final class Identity {
-private static final int LEAST_RSA_BITS = 2048;
-private static final int MOST_EC_BITS = 384;
+    private static final int LEAST_RSA_BITS = 2048;
+    private static final int MOST_EC_BITS = 384;
 
-private final List<X509Certificate> chain;
-private final PrivateKey key;
+    private final List<X509Certificate> chain;
+    private final PrivateKey key;
 
-private Identity(List<X509Certificate> chain, PrivateKey key) { this.chain = chain; this.key = key; }
+    private Identity(List<X509Certificate> chain, PrivateKey key) {
+        this.chain = chain;
+        this.key = key;
+    }
 
-/**
- * From the texts of the two files. The chain may be in any order, and what does not belong to it is left out.
- *
- * @throws IllegalArgumentException says what is wrong with which file
- */
-public static Identity read(NamedFile certificateFile, String certificates, NamedFile keyFile, String keyText) {
-List<X509Certificate> all = Pem.certificates(certificateFile, certificates);
-PrivateKey key = Pem.key(keyFile, keyText);
-byte[] signed = signed(key, keyFile);
-X509Certificate own = all.stream().filter(certificate -> verifies(certificate.getPublicKey(), signed)).findFirst()
-.orElseThrow(() -> keyFile.unusable("it is not the key of the certificate in " + certificateFile.path() + "; the two must be made together"));
-if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
-throw keyFile.unusable("its RSA key has only " + rsa.getModulus().bitLength() + " bits; make one of at least " + LEAST_RSA_BITS); }
-if (own.getPublicKey() instanceof ECPublicKey ec && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) { throw keyFile.unusable("nodes and browsers do not take its curve; make a key of P-256, P-384 or RSA"); }
-return new Identity(chainOf(own, all), key);
-}
+    /**
+     * From the texts of the two files. The chain may be in any order, and what does not belong to it is left out.
+     *
+     * @throws IllegalArgumentException says what is wrong with which file
+     */
+    public static Identity read(NamedFile certificateFile, String certificates, NamedFile keyFile, String keyText) {
+        List<X509Certificate> all = Pem.certificates(certificateFile, certificates);
+        PrivateKey key = Pem.key(keyFile, keyText);
+        byte[] signed = signed(key, keyFile);
+        X509Certificate own = all.stream()
+                .filter(certificate -> verifies(certificate.getPublicKey(), signed))
+                .findFirst()
+                .orElseThrow(() -> keyFile.unusable("it is not the key of the certificate in " + certificateFile.path()
+                        + "; the two must be made together"));
+        if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
+            throw keyFile.unusable("its RSA key has only " + rsa.getModulus().bitLength()
+                    + " bits; make one of at least " + LEAST_RSA_BITS);
+        }
+        if (own.getPublicKey() instanceof ECPublicKey ec
+                && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) {
+            throw keyFile.unusable("nodes and browsers do not take its curve; make a key of P-256, P-384 or RSA");
+        }
+        return new Identity(chainOf(own, all), key);
+    }
 
-private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> all) {
-List<X509Certificate> chain = new ArrayList<>(List.of(own));
-for (int i = 0; i < chain.size(); i++) {
-X509Certificate last = chain.get(i);
-all.stream().filter(next -> !chain.contains(next) && next.getSubjectX500Principal().equals(last.getIssuerX500Principal())).findFirst().ifPresent(chain::add);
-}
-return List.copyOf(chain);
-}
+    private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> all) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(own));
+        for (int i = 0; i < chain.size(); i++) {
+            X509Certificate last = chain.get(i);
+            all.stream()
+                    .filter(next -> !chain.contains(next)
+                            && next.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+                    .findFirst()
+                    .ifPresent(chain::add);
+        }
+        return List.copyOf(chain);
+    }
 
-private static byte[] signed(PrivateKey key, NamedFile file) {
-try {
-Signature signature = signatureFor(key.getAlgorithm());
-signature.initSign(key);
-signature.update((byte) 0);
-return signature.sign();
-} catch (GeneralSecurityException unsupported) {
-throw file.unusable("Java cannot sign with this key; make one of P-256, P-384 or RSA"); }
-}
+    private static byte[] signed(PrivateKey key, NamedFile file) {
+        try {
+            Signature signature = signatureFor(key.getAlgorithm());
+            signature.initSign(key);
+            signature.update((byte) 0);
+            return signature.sign();
+        } catch (GeneralSecurityException unsupported) {
+            throw file.unusable("Java cannot sign with this key; make one of P-256, P-384 or RSA");
+        }
+    }
 
-private static boolean verifies(PublicKey key, byte[] signed) {
-try {
-Signature signature = signatureFor(key.getAlgorithm());
-signature.initVerify(key);
-signature.update((byte) 0);
-return signature.verify(signed);
-} catch (GeneralSecurityException otherKind) { return false; }
-}
+    private static boolean verifies(PublicKey key, byte[] signed) {
+        try {
+            Signature signature = signatureFor(key.getAlgorithm());
+            signature.initVerify(key);
+            signature.update((byte) 0);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException otherKind) {
+            return false;
+        }
+    }
 
-private static Signature signatureFor(String kind) throws GeneralSecurityException {
-return Signature.getInstance(kind.equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
-}
+    private static Signature signatureFor(String kind) throws GeneralSecurityException {
+        return Signature.getInstance(kind.equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
+    }
 
-/** The certificate itself first, then each one's signer. */
-public List<X509Certificate> chain() { return chain; }
+    /** The certificate itself first, then each one's signer. */
+    public List<X509Certificate> chain() {
+        return chain;
+    }
 
-public X509Certificate certificate() { return chain.get(0); }
+    public X509Certificate certificate() {
+        return chain.get(0);
+    }
 
-PrivateKey key() { return key; }
+    PrivateKey key() {
+        return key;
+    }
 
-/** What shows it in a handshake. */
-public KeyManagerFactory keyManagers() {
-try {
-// The store never leaves memory. PKCS#12 would derive a key from the empty password in 10,000 rounds.
-KeyStore store = KeyStore.getInstance("JKS");
-store.load(null, null);
-store.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
-KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-managers.init(store, new char[0]);
-return managers;
-} catch (GeneralSecurityException | IOException e) { throw new IllegalStateException("This Java cannot hold a key for TLS", e); }
-}
+    /** What shows it in a handshake. */
+    public KeyManagerFactory keyManagers() {
+        try {
+            // The store never leaves memory. PKCS#12 would derive a key from the empty password in 10,000 rounds.
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            store.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
+            KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            managers.init(store, new char[0]);
+            return managers;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("This Java cannot hold a key for TLS", e);
+        }
+    }
 }

@@ -1,14 +1,17 @@
 package io.kvorum.tls;
 
-import io.netty.handler.ssl.SslProvider;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsConfig;
+import io.kvorum.port.Clock;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.NamedFile;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.handler.ssl.SslProvider;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,105 +24,146 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.security.cert.X509Certificate;
-import java.time.Instant;
-import io.kvorum.port.Clock;
 
 /** The credentials that are in force, kept in step with the files of the section {@code tls}. Callable from any thread. */
 public final class NodeCertificates implements Supplier<Credentials> {
-private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
-private static final Duration REMINDER = Duration.ofDays(1);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
+    private static final Duration REMINDER = Duration.ofDays(1);
 
-private final KvorumConfig config;
-private final Clock clock;
-private final Consumer<String> renewed;
-private final NamedFile certificateFile;
-private final NamedFile keyFile;
-private final NamedFile clusterFile;
-private final NamedFile clientsFile;
-private final List<NamedFile> files;
-private volatile Credentials inForce;
-private Instant warnedAt = Instant.MIN;
+    private final KvorumConfig config;
+    private final Clock clock;
+    private final Consumer<String> renewed;
+    private final NamedFile certificateFile;
+    private final NamedFile keyFile;
+    private final NamedFile clusterFile;
+    private final NamedFile clientsFile;
+    private final List<NamedFile> files;
+    private volatile Credentials inForce;
+    private Instant warnedAt = Instant.MIN;
 
-/** @param renewed is told what is in force after each change */
-public NodeCertificates(KvorumConfig config, Clock clock, Consumer<String> renewed) {
-this.config = config;
-this.clock = clock;
-this.renewed = renewed;
-TlsConfig tls = config.tls();
-this.certificateFile = named("tls.certificateFile", tls.certificateFile());
-this.keyFile = NamedFile.secret("tls.keyFile", tls.keyFile());
-this.clusterFile = named("tls.authoritiesFile", tls.authoritiesFile());
-this.clientsFile = named("tls.clientAuthoritiesFile", tls.clientAuthoritiesFile());
-this.files = Stream.of(certificateFile, keyFile, clusterFile, clientsFile).filter(Objects::nonNull).toList();
-}
+    /** @param renewed is told what is in force after each change */
+    public NodeCertificates(KvorumConfig config, Clock clock, Consumer<String> renewed) {
+        this.config = config;
+        this.clock = clock;
+        this.renewed = renewed;
+        TlsConfig tls = config.tls();
+        this.certificateFile = named("tls.certificateFile", tls.certificateFile());
+        this.keyFile = NamedFile.secret("tls.keyFile", tls.keyFile());
+        this.clusterFile = named("tls.authoritiesFile", tls.authoritiesFile());
+        this.clientsFile = named("tls.clientAuthoritiesFile", tls.clientAuthoritiesFile());
+        this.files = Stream.of(certificateFile, keyFile, clusterFile, clientsFile)
+                .filter(Objects::nonNull)
+                .toList();
+    }
 
-private static NamedFile named(String setting, String path) { return path == null ? null : NamedFile.open(setting, path); }
+    private static NamedFile named(String setting, String path) {
+        return path == null ? null : NamedFile.open(setting, path);
+    }
 
-/**
- * Reads the files, now and whenever they change. Blocks.
- *
- * @throws IllegalArgumentException when they are of no use now
- */
-public void watch(FileWatch watch, SslProvider engine, MeterRegistry meters) { watch.add(files, texts -> take(texts, engine));
-for (NamedFile file : held().keySet()) {
-show(meters, file.name(), () -> secondsLeft(file)); } }
+    /**
+     * Reads the files, now and whenever they change. Blocks.
+     *
+     * @throws IllegalArgumentException when they are of no use now
+     */
+    public void watch(FileWatch watch, SslProvider engine, MeterRegistry meters) {
+        watch.add(files, texts -> take(texts, engine));
+        for (NamedFile file : held().keySet()) {
+            show(meters, file.name(), () -> secondsLeft(file));
+        }
+    }
 
-/** For a node without TLS, where nothing expires: every metric that an alarm names is there from the start. */
-public static void showNone(MeterRegistry meters) { show(meters, "none", () -> Double.POSITIVE_INFINITY); }
+    /** For a node without TLS, where nothing expires: every metric that an alarm names is there from the start. */
+    public static void showNone(MeterRegistry meters) {
+        show(meters, "none", () -> Double.POSITIVE_INFINITY);
+    }
 
-private static void show(MeterRegistry meters, String file, Supplier<Number> secondsLeft) {
-Gauge.builder("kvorum.tls.expiry", secondsLeft).description("Time until the first certificate of a file expires").baseUnit("seconds").tag("file", file).register(meters); }
+    private static void show(MeterRegistry meters, String file, Supplier<Number> secondsLeft) {
+        Gauge.builder("kvorum.tls.expiry", secondsLeft)
+                .description("Time until the first certificate of a file expires")
+                .baseUnit("seconds")
+                .tag("file", file)
+                .register(meters);
+    }
 
-@Override public Credentials get() { return inForce; }
+    @Override
+    public Credentials get() {
+        return inForce;
+    }
 
-private synchronized void take(List<String> texts, SslProvider engine) {
-Identity identity = Identity.read(certificateFile, texts.get(0), keyFile, texts.get(1));
-Credentials before = inForce;
-if (before != null && !identity.certificate().equals(before.identity().certificate())) {
-// One from a clock that is ahead is taken at a later look.
-CertificateWarnings.whyNotValid(identity.certificate(), now()).ifPresent(fault -> { throw certificateFile.unusable("the new certificate " + fault); }); }
-inForce = new Credentials(identity, new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts)), engine);
-if (before == null) { LOG.info("TLS is {}, by {}: {}", config.tls().mode().name().toLowerCase(Locale.ROOT), engine == SslProvider.JDK ? "the JDK" : "BoringSSL", description()); } else { renewed.accept(description()); }
-CertificateWarnings.ofOwn(inForce, config.node().id(), advertisedHost()).forEach(LOG::warn);
-warnedAt = Instant.MIN;
-remind();
-}
+    private synchronized void take(List<String> texts, SslProvider engine) {
+        Identity identity = Identity.read(certificateFile, texts.get(0), keyFile, texts.get(1));
+        Credentials before = inForce;
+        if (before != null && !identity.certificate().equals(before.identity().certificate())) {
+            // One from a clock that is ahead is taken at a later look.
+            CertificateWarnings.whyNotValid(identity.certificate(), now()).ifPresent(fault -> {
+                throw certificateFile.unusable("the new certificate " + fault);
+            });
+        }
+        inForce = new Credentials(
+                identity, new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts)), engine);
+        if (before == null) {
+            LOG.info(
+                    "TLS is {}, by {}: {}",
+                    config.tls().mode().name().toLowerCase(Locale.ROOT),
+                    engine == SslProvider.JDK ? "the JDK" : "BoringSSL",
+                    description());
+        } else {
+            renewed.accept(description());
+        }
+        CertificateWarnings.ofOwn(inForce, config.node().id(), advertisedHost()).forEach(LOG::warn);
+        warnedAt = Instant.MIN;
+        remind();
+    }
 
-private List<X509Certificate> authorities(NamedFile file, List<String> texts) { return file == null ? List.of() : Pem.certificates(file, texts.get(files.indexOf(file))); }
+    private List<X509Certificate> authorities(NamedFile file, List<String> texts) {
+        return file == null ? List.of() : Pem.certificates(file, texts.get(files.indexOf(file)));
+    }
 
-/** Null for a node that listens everywhere and does not say where it is called. */
-private String advertisedHost() {
-String address = config.http().advertisedAddress(HttpConfig.NO_PORT);
-String host = address.substring(0, address.lastIndexOf(':'));
-return host.matches("[\\[0.:\\]]+") ? null : host;
-}
+    /** Null for a node that listens everywhere and does not say where it is called. */
+    private String advertisedHost() {
+        String address = config.http().advertisedAddress(HttpConfig.NO_PORT);
+        String host = address.substring(0, address.lastIndexOf(':'));
+        return host.matches("[\\[0.:\\]]+") ? null : host;
+    }
 
-/** Warns of certificates that expire soon, once a day however often it is called. */
-public synchronized void remind() {
-Instant now = now();
-if (now.isBefore(warnedAt.plus(REMINDER))) { return; }
-warnedAt = now;
-held().forEach((file, certificates) -> certificates.forEach(certificate -> CertificateWarnings.ofTime(file, certificate, now).ifPresent(LOG::warn)));
-}
+    /** Warns of certificates that expire soon, once a day however often it is called. */
+    public synchronized void remind() {
+        Instant now = now();
+        if (now.isBefore(warnedAt.plus(REMINDER))) {
+            return;
+        }
+        warnedAt = now;
+        held().forEach((file, certificates) -> certificates.forEach(certificate ->
+                CertificateWarnings.ofTime(file, certificate, now).ifPresent(LOG::warn)));
+    }
 
-private long secondsLeft(NamedFile file) { return Duration.between(now(), firstEnd(held().get(file))).toSeconds(); }
+    private long secondsLeft(NamedFile file) {
+        return Duration.between(now(), firstEnd(held().get(file))).toSeconds();
+    }
 
-private static Instant firstEnd(List<X509Certificate> certificates) { return Collections.min(certificates.stream().map(Certificates::end).toList()); }
+    private static Instant firstEnd(List<X509Certificate> certificates) {
+        return Collections.min(certificates.stream().map(Certificates::end).toList());
+    }
 
-private String description() {
-return held().entrySet().stream().map(file -> file.getKey().name() + " has " + file.getValue().stream().map(Certificates::describe).collect(Collectors.joining(", ")) + " until " + firstEnd(file.getValue())).collect(Collectors.joining("; "));
-}
+    private String description() {
+        return held().entrySet().stream()
+                .map(file -> file.getKey().name() + " has "
+                        + file.getValue().stream().map(Certificates::describe).collect(Collectors.joining(", "))
+                        + " until " + firstEnd(file.getValue()))
+                .collect(Collectors.joining("; "));
+    }
 
-private Map<NamedFile, List<X509Certificate>> held() {
-Credentials credentials = inForce;
-Map<NamedFile, List<X509Certificate>> held = new LinkedHashMap<>();
-held.put(certificateFile, credentials.identity().chain());
-held.put(clusterFile, credentials.authorities().ofCluster());
-held.put(clientsFile, credentials.authorities().ofClients());
-held.values().removeIf(List::isEmpty);
-return held;
-}
+    private Map<NamedFile, List<X509Certificate>> held() {
+        Credentials credentials = inForce;
+        Map<NamedFile, List<X509Certificate>> held = new LinkedHashMap<>();
+        held.put(certificateFile, credentials.identity().chain());
+        held.put(clusterFile, credentials.authorities().ofCluster());
+        held.put(clientsFile, credentials.authorities().ofClients());
+        held.values().removeIf(List::isEmpty);
+        return held;
+    }
 
-private Instant now() { return Instant.ofEpochMilli(clock.wallMillis()); }
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.wallMillis());
+    }
 }

@@ -1,108 +1,139 @@
 package io.kvorum.tls;
 
 import io.kvorum.runtime.NamedFile;
+import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.security.cert.X509Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertificateException;
-import java.security.PrivateKey;
-import java.security.KeyFactory;
-import java.security.GeneralSecurityException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.InvalidKeySpecException;
-import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 
 /** Reads certificates and keys as tools write them. Text around the blocks is ignored, and one file may hold both. */
 public final class Pem {
-private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
-private static final String KEY = "PRIVATE KEY";
-private static final String CERTIFICATE = "CERTIFICATE";
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+    private static final String KEY = "PRIVATE KEY";
+    private static final String CERTIFICATE = "CERTIFICATE";
 
-private Pem() {}
+    private Pem() {}
 
-/**
- * All certificates of a file, in its order; at least one.
- *
- * @throws IllegalArgumentException says what is wrong with the file
- */
-public static List<X509Certificate> certificates(NamedFile file, String text) {
-List<Block> blocks = blocks(file, text, "openssl x509 -inform der -in FILE");
-List<X509Certificate> certificates = new ArrayList<>();
-for (Block block : blocks) {
-if (block.label.equals(CERTIFICATE)) {
-try {
-certificates.add((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(block.bytes())));
-} catch (CertificateException | IllegalArgumentException damaged) {
-throw file.unusable("its certificate number " + (certificates.size() + 1) + " is damaged; copy it again");
-} } }
-if (certificates.isEmpty()) { throw lacks(file, CERTIFICATE, blocks, KEY); }
-return List.copyOf(certificates);
-}
+    /**
+     * All certificates of a file, in its order; at least one.
+     *
+     * @throws IllegalArgumentException says what is wrong with the file
+     */
+    public static List<X509Certificate> certificates(NamedFile file, String text) {
+        List<Block> blocks = blocks(file, text, "openssl x509 -inform der -in FILE");
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks) {
+            if (block.label.equals(CERTIFICATE)) {
+                try {
+                    certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                            .generateCertificate(new ByteArrayInputStream(block.bytes())));
+                } catch (CertificateException | IllegalArgumentException damaged) {
+                    throw file.unusable(
+                            "its certificate number " + (certificates.size() + 1) + " is damaged; copy it again");
+                }
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw lacks(file, CERTIFICATE, blocks, KEY);
+        }
+        return List.copyOf(certificates);
+    }
 
-/**
- * The one private key of a file: PKCS#8, PKCS#1 or SEC1.
- *
- * @throws IllegalArgumentException says what is wrong with the file
- */
-public static PrivateKey key(NamedFile file, String text) {
-List<Block> blocks = blocks(file, text, "openssl pkey -inform der -in FILE");
-List<Block> keys = blocks.stream().filter(block -> block.label.endsWith(KEY)).toList();
-if (keys.isEmpty()) { throw lacks(file, KEY, blocks, CERTIFICATE); }
-if (keys.size() > 1) { throw file.unusable("it holds " + keys.size() + " private keys; keep only that of the certificate"); }
-Block key = keys.get(0);
-if (key.label.startsWith("ENCRYPTED") || key.body.contains("Proc-Type:")) {
-throw file.unusable("the key is encrypted. Take the passphrase off with: openssl pkey -in FILE -out NEW"); }
-try {
-return switch (key.label) {
-case "RSA " + KEY -> KeyFactory.getInstance("RSA").generatePrivate(PrivateKeyParser.getRSAKeySpec(key.bytes()));
-case "EC " + KEY -> KeyFactory.getInstance("EC").generatePrivate(PrivateKeyParser.getECKeySpec(key.bytes()));
-default -> pkcs8(new PKCS8EncodedKeySpec(key.bytes()));
-};
-} catch (GeneralSecurityException | RuntimeException unreadable) {
-// Without the cause: a parser may quote what it read.
-throw file.unusable("its " + key.label + " is damaged, or of another kind than P-256, P-384 and RSA");
-}
-}
+    /**
+     * The one private key of a file: PKCS#8, PKCS#1 or SEC1.
+     *
+     * @throws IllegalArgumentException says what is wrong with the file
+     */
+    public static PrivateKey key(NamedFile file, String text) {
+        List<Block> blocks = blocks(file, text, "openssl pkey -inform der -in FILE");
+        List<Block> keys =
+                blocks.stream().filter(block -> block.label.endsWith(KEY)).toList();
+        if (keys.isEmpty()) {
+            throw lacks(file, KEY, blocks, CERTIFICATE);
+        }
+        if (keys.size() > 1) {
+            throw file.unusable("it holds " + keys.size() + " private keys; keep only that of the certificate");
+        }
+        Block key = keys.get(0);
+        if (key.label.startsWith("ENCRYPTED") || key.body.contains("Proc-Type:")) {
+            throw file.unusable("the key is encrypted. Take the passphrase off with: openssl pkey -in FILE -out NEW");
+        }
+        try {
+            return switch (key.label) {
+                case "RSA " + KEY ->
+                    KeyFactory.getInstance("RSA").generatePrivate(PrivateKeyParser.getRSAKeySpec(key.bytes()));
+                case "EC " + KEY ->
+                    KeyFactory.getInstance("EC").generatePrivate(PrivateKeyParser.getECKeySpec(key.bytes()));
+                default -> pkcs8(new PKCS8EncodedKeySpec(key.bytes()));
+            };
+        } catch (GeneralSecurityException | RuntimeException unreadable) {
+            // Without the cause: a parser may quote what it read.
+            throw file.unusable("its " + key.label + " is damaged, or of another kind than P-256, P-384 and RSA");
+        }
+    }
 
-private static PrivateKey pkcs8(PKCS8EncodedKeySpec encoded) throws GeneralSecurityException {
-try { return KeyFactory.getInstance("EC").generatePrivate(encoded); } catch (InvalidKeySpecException otherKind) {
-// Only the factory of a kind can tell whether a key is of it.
-return KeyFactory.getInstance("RSA").generatePrivate(encoded); }
-}
+    private static PrivateKey pkcs8(PKCS8EncodedKeySpec encoded) throws GeneralSecurityException {
+        try {
+            return KeyFactory.getInstance("EC").generatePrivate(encoded);
+        } catch (InvalidKeySpecException otherKind) {
+            // Only the factory of a kind can tell whether a key is of it.
+            return KeyFactory.getInstance("RSA").generatePrivate(encoded);
+        }
+    }
 
-private static IllegalArgumentException lacks(NamedFile file, String wanted, List<Block> blocks, String partner) {
-List<String> found = blocks.stream().map(block -> block.label).distinct().toList();
-return file.unusable("it holds no " + wanted + ", only " + String.join(" and ", found)
-+ (found.stream().anyMatch(label -> label.endsWith(partner)) ? "; are the files of certificate and key swapped?" : ""));
-}
+    private static IllegalArgumentException lacks(NamedFile file, String wanted, List<Block> blocks, String partner) {
+        List<String> found =
+                blocks.stream().map(block -> block.label).distinct().toList();
+        return file.unusable("it holds no " + wanted + ", only " + String.join(" and ", found)
+                + (found.stream().anyMatch(label -> label.endsWith(partner))
+                        ? "; are the files of certificate and key swapped?"
+                        : ""));
+    }
 
-private static List<Block> blocks(NamedFile file, String text, String fromDer) {
-if (text.isBlank()) { throw file.unusable("it is empty"); }
-List<Block> blocks = new ArrayList<>();
-Matcher begin = BEGIN.matcher(text);
-int end = 0;
-while (begin.find(end)) {
-end = text.indexOf("-----END " + begin.group(1) + "-----", begin.end());
-if (end < 0) { throw file.unusable("it ends in the middle of a " + begin.group(1) + "; copy it again"); }
-blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));
-}
-if (blocks.isEmpty()) {
-throw file.unusable("it is not PEM: it has no line -----BEGIN. Convert DER with \"" + fromDer + " -out NEW\", PKCS#12 with \"openssl pkcs12 -nodes -in FILE -out NEW\""); }
-return blocks;
-}
+    private static List<Block> blocks(NamedFile file, String text, String fromDer) {
+        if (text.isBlank()) {
+            throw file.unusable("it is empty");
+        }
+        List<Block> blocks = new ArrayList<>();
+        Matcher begin = BEGIN.matcher(text);
+        int end = 0;
+        while (begin.find(end)) {
+            end = text.indexOf("-----END " + begin.group(1) + "-----", begin.end());
+            if (end < 0) {
+                throw file.unusable("it ends in the middle of a " + begin.group(1) + "; copy it again");
+            }
+            blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));
+        }
+        if (blocks.isEmpty()) {
+            throw file.unusable("it is not PEM: it has no line -----BEGIN. Convert DER with \"" + fromDer
+                    + " -out NEW\", PKCS#12 with \"openssl pkcs12 -nodes -in FILE -out NEW\"");
+        }
+        return blocks;
+    }
 
-/** No record, which would print a key. */
-private static final class Block {
-private final String label;
-private final String body;
+    /** No record, which would print a key. */
+    private static final class Block {
+        private final String label;
+        private final String body;
 
-Block(String label, String body) { this.label = label; this.body = body; }
+        Block(String label, String body) {
+            this.label = label;
+            this.body = body;
+        }
 
-byte[] bytes() { return Base64.getDecoder().decode(body.replaceAll("\\s", "")); }
-}
+        byte[] bytes() {
+            return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+        }
+    }
 }

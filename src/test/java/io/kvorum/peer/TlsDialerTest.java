@@ -1,167 +1,213 @@
 package io.kvorum.peer;
 
-import io.kvorum.tls.Credentials;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.channel.Channel;
-import java.time.Duration;
-import org.awaitility.Awaitility;
+import static io.kvorum.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.config.TlsMode;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.testing.Futures;
-import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
 import io.kvorum.testing.TlsServer;
+import io.kvorum.tls.Credentials;
 import io.kvorum.tls.PeerEngines;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.pkitesting.CertificateBuilder;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.kvorum.testing.Futures.await;
-import java.time.Instant;
-import io.netty.pkitesting.CertificateBuilder;
-import io.kvorum.testing.TestAuthority.Issued;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.Context;
-import io.vertx.core.net.impl.ConnectionBase;
 
 class TlsDialerTest {
-@TempDir Path directory;
-private final Vertx vertx = Vertx.vertx();
-private final Context loop = vertx.getOrCreateContext();
-private TestAuthority authority;
-private TlsFiles own;
-private TlsServer peer;
-private HttpWire wire;
-private volatile Channel latest;
+    @TempDir
+    Path directory;
 
-@BeforeEach void makeAuthority() { authority = new TestAuthority(directory); }
+    private final Vertx vertx = Vertx.vertx();
+    private final Context loop = vertx.getOrCreateContext();
+    private TestAuthority authority;
+    private TlsFiles own;
+    private TlsServer peer;
+    private HttpWire wire;
+    private volatile Channel latest;
 
-SslProvider engine() { return Credentials.bestEngine(); }
+    @BeforeEach
+    void makeAuthority() {
+        authority = new TestAuthority(directory);
+    }
 
-@AfterEach void close() { await(vertx.close()); }
+    SslProvider engine() {
+        return Credentials.bestEngine();
+    }
 
-private void start(String mode, Issued ofPeer, String... more) { start(mode, authority.node("node1"), ofPeer, more); }
+    @AfterEach
+    void close() {
+        await(vertx.close());
+    }
 
-private void start(String mode, Issued ofCaller, Issued ofPeer, String... more) {
-own = new TlsFiles(engine(), authority.settings(mode, ofCaller), more);
-peer = new TlsServer(vertx, new TlsFiles(engine(), authority.settings("optional", ofPeer), "node.id=node2"));
-HttpClient client = vertx.httpClientBuilder().with(new HttpClientOptions().setSsl(true).setSslEngineOptions(new PeerEngines(own.certificates))).with(new PoolOptions().setHttp1MaxSize(1)).withConnectHandler(connection -> latest = ((ConnectionBase) connection).channel()).build();
-wire = new HttpWire(client, client, new TlsDialer(own.certificates, mode.equals("optional"), own.clock), (name, found, failed) -> found.accept(List.of("127.0.0.1")), own.clock, new VertxScheduler(vertx, loop, new SystemClock()));
-}
+    private void start(String mode, Issued ofPeer, String... more) {
+        start(mode, authority.node("node1"), ofPeer, more);
+    }
 
-private Future<String> call(String host, String node) {
-Wire.Call call = new Wire.Call("GET", host + ":" + peer.port(), "/", node == null ? Map.of() : Map.of(InternalHeaders.RECEIVER, node), null, null, 30_000);
-Promise<String> answer = Promise.promise();
-loop.runOnContext(now -> wire.call(call).map(reply -> reply.body().toString()).onComplete(answer));
-return answer.future();
-}
+    private void start(String mode, Issued ofCaller, Issued ofPeer, String... more) {
+        own = new TlsFiles(engine(), authority.settings(mode, ofCaller), more);
+        peer = new TlsServer(vertx, new TlsFiles(engine(), authority.settings("optional", ofPeer), "node.id=node2"));
+        HttpClient client = vertx.httpClientBuilder()
+                .with(new HttpClientOptions().setSsl(true).setSslEngineOptions(new PeerEngines(own.certificates)))
+                .with(new PoolOptions().setHttp1MaxSize(1))
+                .withConnectHandler(connection -> latest = ((ConnectionBase) connection).channel())
+                .build();
+        wire = new HttpWire(
+                client,
+                client,
+                new TlsDialer(own.certificates, mode.equals("optional"), own.clock),
+                (name, found, failed) -> found.accept(List.of("127.0.0.1")),
+                own.clock,
+                new VertxScheduler(vertx, loop, new SystemClock()));
+    }
 
-private Future<String> call() { return call("localhost", "node2"); }
+    private Future<String> call(String host, String node) {
+        Wire.Call call = new Wire.Call(
+                "GET",
+                host + ":" + peer.port(),
+                "/",
+                node == null ? Map.of() : Map.of(InternalHeaders.RECEIVER, node),
+                null,
+                null,
+                30_000);
+        Promise<String> answer = Promise.promise();
+        loop.runOnContext(
+                now -> wire.call(call).map(reply -> reply.body().toString()).onComplete(answer));
+        return answer.future();
+    }
 
-private void assertUnsent(Future<String> call, String... words) {
-assertThat(Futures.failure(call, ConnectException.class)).hasMessageContainingAll(words);
-assertThat(peer.requests).hasValue(0);
-}
+    private Future<String> call() {
+        return call("localhost", "node2");
+    }
 
-@ParameterizedTest @ValueSource(strings = {"localhost", "localhost.", "127.0.0.1"})
-void nodes_know_each_other_and_keep_their_connection(String host) {
-start("required", authority.node("node2"));
+    private void assertUnsent(Future<String> call, String... words) {
+        assertThat(Futures.failure(call, ConnectException.class)).hasMessageContainingAll(words);
+        assertThat(peer.requests).hasValue(0);
+    }
 
-assertThat(await(call(host, "node2"))).isEqualTo("node node1");
-assertThat(await(call(host, null))).isEqualTo("node node1");
-assertThat(peer.handshakes("ok")).isEqualTo(1);
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "localhost.", "127.0.0.1"})
+    void nodes_know_each_other_and_keep_their_connection(String host) {
+        start("required", authority.node("node2"));
 
-@Test void the_called_host_must_stand_in_the_certificate() {
-start("optional", authority.node("node2", builder -> builder.addSanDnsName("kv2.example")));
+        assertThat(await(call(host, "node2"))).isEqualTo("node node1");
+        assertThat(await(call(host, null))).isEqualTo("node node1");
+        assertThat(peer.handshakes("ok")).isEqualTo(1);
+    }
 
-assertUnsent(call(), "needs localhost among");
-assertUnsent(call("127.0.0.1", "node2"), "needs 127.0.0.1 among");
-}
+    @Test
+    void the_called_host_must_stand_in_the_certificate() {
+        start("optional", authority.node("node2", builder -> builder.addSanDnsName("kv2.example")));
 
-@Test void another_node_gets_no_call() {
-start("optional", authority.node("node3"));
+        assertUnsent(call(), "needs localhost among");
+        assertUnsent(call("127.0.0.1", "node2"), "needs 127.0.0.1 among");
+    }
 
-assertUnsent(call(), "that of node3, not of node2");
-}
+    @Test
+    void another_node_gets_no_call() {
+        start("optional", authority.node("node3"));
 
-@Test void a_node_of_the_clients_authority_gets_no_call() {
-TestAuthority other = new TestAuthority(directory.resolve("other"));
-start("optional", other.node("node2"), "tls.clientAuthoritiesFile=" + other.file());
+        assertUnsent(call(), "that of node3, not of node2");
+    }
 
-assertUnsent(call(), "not trusted", "tls.authoritiesFile");
-}
+    @Test
+    void a_node_of_the_clients_authority_gets_no_call() {
+        TestAuthority other = new TestAuthority(directory.resolve("other"));
+        start("optional", other.node("node2"), "tls.clientAuthoritiesFile=" + other.file());
 
-@Test void an_expired_certificate_of_the_peer_is_named() {
-start("optional", expired("node2"));
+        assertUnsent(call(), "not trusted", "tls.authoritiesFile");
+    }
 
-assertUnsent(call(), "not valid now");
-}
+    @Test
+    void an_expired_certificate_of_the_peer_is_named() {
+        start("optional", expired("node2"));
 
-@Test void a_call_whose_certificate_is_refused_was_not_sent() {
-start("optional", expired("node1"), authority.node("node2"));
+        assertUnsent(call(), "not valid now");
+    }
 
-assertUnsent(call(), "refuses this node's certificate");
-}
+    @Test
+    void a_call_whose_certificate_is_refused_was_not_sent() {
+        start("optional", expired("node1"), authority.node("node2"));
 
-private Issued expired(String node) { return authority.node(node, builder -> builder.addSanDnsName("localhost").notAfter(Instant.now().minusSeconds(60))); }
+        assertUnsent(call(), "refuses this node's certificate");
+    }
 
-@Test void required_is_never_plain() {
-start("required", authority.node("node2"));
-peer.turn(TlsMode.OFF);
+    private Issued expired(String node) {
+        return authority.node(node, builder -> builder.addSanDnsName("localhost")
+                .notAfter(Instant.now().minusSeconds(60)));
+    }
 
-assertUnsent(call(), "does not speak TLS");
-}
+    @Test
+    void required_is_never_plain() {
+        start("required", authority.node("node2"));
+        peer.turn(TlsMode.OFF);
 
-@Test void optional_follows_the_peer_through_its_modes() {
-start("optional", authority.node("node2"));
-peer.turn(TlsMode.OFF);
-assertThat(await(call())).isEqualTo("plain");
+        assertUnsent(call(), "does not speak TLS");
+    }
 
-restartPeer(TlsMode.OPTIONAL);
-assertThat(await(call())).isEqualTo("node node1");
+    @Test
+    void optional_follows_the_peer_through_its_modes() {
+        start("optional", authority.node("node2"));
+        peer.turn(TlsMode.OFF);
+        assertThat(await(call())).isEqualTo("plain");
 
-restartPeer(TlsMode.OFF);
-assertThat(await(call())).isEqualTo("plain");
+        restartPeer(TlsMode.OPTIONAL);
+        assertThat(await(call())).isEqualTo("node node1");
 
-peer.turn(TlsMode.REQUIRED);
-assertThat(await(call())).as("although the plain connection is still open").isEqualTo("node node1");
-}
+        restartPeer(TlsMode.OFF);
+        assertThat(await(call())).isEqualTo("plain");
 
-private void restartPeer(TlsMode mode) {
-peer.turn(mode);
-peer.hangUp();
-Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !latest.isRegistered());
-}
+        peer.turn(TlsMode.REQUIRED);
+        assertThat(await(call()))
+                .as("although the plain connection is still open")
+                .isEqualTo("node node1");
+    }
 
-@Test void a_kept_connection_goes_with_its_certificate_or_its_authority() throws IOException {
-start("required", authority.node("node2"));
-await(call());
+    private void restartPeer(TlsMode mode) {
+        peer.turn(mode);
+        peer.hangUp();
+        Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !latest.isRegistered());
+    }
 
-authority.issue("node1", "renewed", CertificateBuilder::addExtendedKeyUsageServerAuth);
-own.watch.look();
-assertThat(await(call())).isEqualTo("node renewed");
+    @Test
+    void a_kept_connection_goes_with_its_certificate_or_its_authority() throws IOException {
+        start("required", authority.node("node2"));
+        await(call());
 
-Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
-own.watch.look();
-peer.requests.set(0);
-assertUnsent(call(), "not trusted");
-}
+        authority.issue("node1", "renewed", CertificateBuilder::addExtendedKeyUsageServerAuth);
+        own.watch.look();
+        assertThat(await(call())).isEqualTo("node renewed");
+
+        Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
+        own.watch.look();
+        peer.requests.set(0);
+        assertUnsent(call(), "not trusted");
+    }
 }

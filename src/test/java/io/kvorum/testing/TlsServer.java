@@ -7,9 +7,11 @@ import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.TlsPort;
 import io.kvorum.http.server.TlsState;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
@@ -19,53 +21,82 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.Context;
 
 /** A server with the connections of a node. It answers with what it knows of the caller, followed by the request's body. */
 public final class TlsServer {
-private static final long FOR_EVER = 3_600_000;
-public final List<String> refusals = new CopyOnWriteArrayList<>();
-public final AtomicInteger requests = new AtomicInteger();
-public final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-private final ManualClock clock = new ManualClock();
-private final ManualScheduler scheduler = new ManualScheduler(clock);
-private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
-private final Context loop;
-private final HttpServer server;
-private volatile TlsMode mode = TlsMode.OPTIONAL;
+    private static final long FOR_EVER = 3_600_000;
+    public final List<String> refusals = new CopyOnWriteArrayList<>();
+    public final AtomicInteger requests = new AtomicInteger();
+    public final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final ManualClock clock = new ManualClock();
+    private final ManualScheduler scheduler = new ManualScheduler(clock);
+    private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
+    private final Context loop;
+    private final HttpServer server;
+    private volatile TlsMode mode = TlsMode.OPTIONAL;
 
-public TlsServer(Vertx vertx, TlsFiles files, String... settings) {
-loop = vertx.getOrCreateContext();
-ServerLoad load = new ServerLoad(Configs.of(settings).limits(), () -> 0, meters);
-Connections connections = new Connections(load, FOR_EVER, FOR_EVER, scheduler);
-TlsPort port = new TlsPort(files.certificates, load, loop, scheduler, meters, (from, why) -> refusals.add(from + " " + why));
-server = Futures.await(vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
-.connectionHandler(connection -> { open.add(connection); connections.opened(connection, mode == TlsMode.OFF ? channel -> {} : port::receive); })
-.requestHandler(this::answer).listen(0, "127.0.0.1"));
-}
+    public TlsServer(Vertx vertx, TlsFiles files, String... settings) {
+        loop = vertx.getOrCreateContext();
+        ServerLoad load = new ServerLoad(Configs.of(settings).limits(), () -> 0, meters);
+        Connections connections = new Connections(load, FOR_EVER, FOR_EVER, scheduler);
+        TlsPort port = new TlsPort(
+                files.certificates, load, loop, scheduler, meters, (from, why) -> refusals.add(from + " " + why));
+        server = Futures.await(vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
+                .connectionHandler(connection -> {
+                    open.add(connection);
+                    connections.opened(connection, mode == TlsMode.OFF ? channel -> {} : port::receive);
+                })
+                .requestHandler(this::answer)
+                .listen(0, "127.0.0.1"));
+    }
 
-private void answer(HttpServerRequest request) {
-requests.incrementAndGet();
-TlsState state = TlsState.of(request.connection());
-if (state == null && mode == TlsMode.REQUIRED) { request.response().setStatusCode(400).end("{\"code\":\"tls_required\"}"); return; }
-String caller = state == null ? "plain" : name(state.certified());
-request.body().onSuccess(body -> request.response().end(Buffer.buffer(caller).appendBuffer(body)));
-}
+    private void answer(HttpServerRequest request) {
+        requests.incrementAndGet();
+        TlsState state = TlsState.of(request.connection());
+        if (state == null && mode == TlsMode.REQUIRED) {
+            request.response().setStatusCode(400).end("{\"code\":\"tls_required\"}");
+            return;
+        }
+        String caller = state == null ? "plain" : name(state.certified());
+        request.body()
+                .onSuccess(body -> request.response().end(Buffer.buffer(caller).appendBuffer(body)));
+    }
 
-private static String name(Certified caller) { return caller == null ? "nobody" : (caller.isOfNode() ? "node " : "client ") + caller.commonName(); }
+    private static String name(Certified caller) {
+        return caller == null ? "nobody" : (caller.isOfNode() ? "node " : "client ") + caller.commonName();
+    }
 
-public int port() { return server.actualPort(); }
+    public int port() {
+        return server.actualPort();
+    }
 
-/** Open connections stay. */
-public void turn(TlsMode other) { mode = other; }
+    /** Open connections stay. */
+    public void turn(TlsMode other) {
+        mode = other;
+    }
 
-public void hangUp() { open.forEach(connection -> Futures.await(connection.close())); }
+    public void hangUp() {
+        open.forEach(connection -> Futures.await(connection.close()));
+    }
 
-/** Lets time pass, and one alarm that is due go off. */
-public void ringAfter(long millis) { loop.runOnContext(now -> { clock.advanceMillis(millis); scheduler.runOne(); }); }
+    /** Lets time pass, and one alarm that is due go off. */
+    public void ringAfter(long millis) {
+        loop.runOnContext(now -> {
+            clock.advanceMillis(millis);
+            scheduler.runOne();
+        });
+    }
 
-public double handshakes(String result) { return meters.get("kvorum.tls.handshakes").tag("result", result).counter().count(); }
+    public double handshakes(String result) {
+        return meters.get("kvorum.tls.handshakes")
+                .tag("result", result)
+                .counter()
+                .count();
+    }
 
-public void awaitConnections(int count) { Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> meters.get("kvorum.http.connections").gauge().value() == count); }
+    public void awaitConnections(int count) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> meters.get("kvorum.http.connections").gauge().value() == count);
+    }
 }

@@ -1,73 +1,118 @@
 package io.kvorum.tls;
 
-import io.kvorum.runtime.NamedFile;
-import java.util.Base64;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.time.Instant;
+
+import io.kvorum.runtime.NamedFile;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-
 import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.junit.jupiter.api.Test;
 
 class IdentityTest {
-static CertificateBuilder valid(String subject) { return new CertificateBuilder().subject(subject).notBefore(Instant.now().minusSeconds(60)).notAfter(Instant.now().plusSeconds(3_600)); }
+    static CertificateBuilder valid(String subject) {
+        return new CertificateBuilder()
+                .subject(subject)
+                .notBefore(Instant.now().minusSeconds(60))
+                .notAfter(Instant.now().plusSeconds(3_600));
+    }
 
-static CertificateBuilder authority(String name) { return valid("CN=" + name).setIsCertificateAuthority(true); }
+    static CertificateBuilder authority(String name) {
+        return valid("CN=" + name).setIsCertificateAuthority(true);
+    }
 
-private static Identity read(String certificates, String key) { return Identity.read(NamedFile.open("certificate", "c.pem"), certificates, NamedFile.secret("key", "k.pem"), key); }
+    private static Identity read(String certificates, String key) {
+        return Identity.read(
+                NamedFile.open("certificate", "c.pem"), certificates, NamedFile.secret("key", "k.pem"), key);
+    }
 
-private static String block(String label, byte[] bytes) { return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END " + label + "-----\n"; }
+    private static String block(String label, byte[] bytes) {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END " + label
+                + "-----\n";
+    }
 
-@Test void keys_are_read_in_the_forms_that_tools_write() throws Exception {
-X509Bundle rsa = authority("rsa").rsa2048().buildSelfSigned();
-X509Bundle ec = authority("ec").ecp256().buildSelfSigned();
+    @Test
+    void keys_are_read_in_the_forms_that_tools_write() throws Exception {
+        X509Bundle rsa = authority("rsa").rsa2048().buildSelfSigned();
+        X509Bundle ec = authority("ec").ecp256().buildSelfSigned();
 
-byte[] pkcs1 = PrivateKeyInfo.getInstance(rsa.getKeyPair().getPrivate().getEncoded()).getPrivateKey().getOctets();
-PrivateKeyInfo info = PrivateKeyInfo.getInstance(ec.getKeyPair().getPrivate().getEncoded());
-var curve = info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive();
-byte[] sec1 = new ECPrivateKey(256, ECPrivateKey.getInstance(info.parsePrivateKey()).getKey(), curve).getEncoded();
+        byte[] pkcs1 = PrivateKeyInfo.getInstance(rsa.getKeyPair().getPrivate().getEncoded())
+                .getPrivateKey()
+                .getOctets();
+        PrivateKeyInfo info =
+                PrivateKeyInfo.getInstance(ec.getKeyPair().getPrivate().getEncoded());
+        var curve = info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive();
+        byte[] sec1 = new ECPrivateKey(
+                        256, ECPrivateKey.getInstance(info.parsePrivateKey()).getKey(), curve)
+                .getEncoded();
 
-for (X509Bundle pair : List.of(rsa, ec)) {
-String both = "Bag Attributes\n" + pair.getPrivateKeyPEM() + "subject=x\n" + pair.getCertificatePEM();
-assertThat(read(both, both).certificate()).isEqualTo(pair.getCertificate());
-}
-assertThat(read(rsa.getCertificatePEM(), block("RSA PRIVATE KEY", pkcs1)).chain()).hasSize(1);
-assertThat(read(ec.getCertificatePEM(), block("EC PARAMETERS", curve.getEncoded()) + block("EC PRIVATE KEY", sec1)).chain()).hasSize(1);
-}
+        for (X509Bundle pair : List.of(rsa, ec)) {
+            String both = "Bag Attributes\n" + pair.getPrivateKeyPEM() + "subject=x\n" + pair.getCertificatePEM();
+            assertThat(read(both, both).certificate()).isEqualTo(pair.getCertificate());
+        }
+        assertThat(read(rsa.getCertificatePEM(), block("RSA PRIVATE KEY", pkcs1))
+                        .chain())
+                .hasSize(1);
+        assertThat(read(
+                                ec.getCertificatePEM(),
+                                block("EC PARAMETERS", curve.getEncoded()) + block("EC PRIVATE KEY", sec1))
+                        .chain())
+                .hasSize(1);
+    }
 
-@Test void a_chain_is_put_in_order() throws Exception {
-X509Bundle root = authority("root").buildSelfSigned();
-X509Bundle middle = authority("middle").buildIssuedBy(root);
-X509Bundle own = valid("CN=own").buildIssuedBy(middle);
+    @Test
+    void a_chain_is_put_in_order() throws Exception {
+        X509Bundle root = authority("root").buildSelfSigned();
+        X509Bundle middle = authority("middle").buildIssuedBy(root);
+        X509Bundle own = valid("CN=own").buildIssuedBy(middle);
 
-assertThat(read(root.getCertificatePEM() + own.getCertificatePEM() + middle.getCertificatePEM(), own.getPrivateKeyPEM()).chain())
-.containsExactly(own.getCertificate(), middle.getCertificate(), root.getCertificate());
-}
+        assertThat(read(
+                                root.getCertificatePEM() + own.getCertificatePEM() + middle.getCertificatePEM(),
+                                own.getPrivateKeyPEM())
+                        .chain())
+                .containsExactly(own.getCertificate(), middle.getCertificate(), root.getCertificate());
+    }
 
-@Test void each_mistake_is_named_without_a_word_of_the_key() throws Exception {
-X509Bundle own = authority("own").buildSelfSigned();
-String certificate = own.getCertificatePEM();
-String key = own.getPrivateKeyPEM();
+    @Test
+    void each_mistake_is_named_without_a_word_of_the_key() throws Exception {
+        X509Bundle own = authority("own").buildSelfSigned();
+        String certificate = own.getCertificatePEM();
+        String key = own.getPrivateKeyPEM();
 
-refused(key, certificate, "swapped");
-refused(certificate, certificate, "holds no PRIVATE KEY");
-refused(certificate, authority("other").buildSelfSigned().getPrivateKeyPEM(), "not the key of the certificate in c.pem");
-refused(certificate, key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "encrypted");
-refused(certificate, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"), "encrypted");
-refused(certificate, key.replace("PRIVATE", "RSA PRIVATE"), "damaged");
-refused(certificate, authority("ed").algorithm(CertificateBuilder.Algorithm.ed25519).buildSelfSigned().getPrivateKeyPEM(), "another kind");
-refused(certificate, key + key, "2 private keys");
-refused(certificate, "\n", "empty");
-refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");
-refused(certificate + certificate.substring(0, 99), key, "ends in the middle");
-refused(certificate + block("CERTIFICATE", new byte[9]), key, "number 2 is damaged");
-}
+        refused(key, certificate, "swapped");
+        refused(certificate, certificate, "holds no PRIVATE KEY");
+        refused(
+                certificate,
+                authority("other").buildSelfSigned().getPrivateKeyPEM(),
+                "not the key of the certificate in c.pem");
+        refused(certificate, key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "encrypted");
+        refused(certificate, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"), "encrypted");
+        refused(certificate, key.replace("PRIVATE", "RSA PRIVATE"), "damaged");
+        refused(
+                certificate,
+                authority("ed")
+                        .algorithm(CertificateBuilder.Algorithm.ed25519)
+                        .buildSelfSigned()
+                        .getPrivateKeyPEM(),
+                "another kind");
+        refused(certificate, key + key, "2 private keys");
+        refused(certificate, "\n", "empty");
+        refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");
+        refused(certificate + certificate.substring(0, 99), key, "ends in the middle");
+        refused(certificate + block("CERTIFICATE", new byte[9]), key, "number 2 is damaged");
+    }
 
-private static void refused(String certificates, String key, String why) {
-assertThatThrownBy(() -> read(certificates, key)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(why).hasNoCause().message().doesNotContainPattern("[A-Za-z0-9+/]{20}"); }
+    private static void refused(String certificates, String key, String why) {
+        assertThatThrownBy(() -> read(certificates, key))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(why)
+                .hasNoCause()
+                .message()
+                .doesNotContainPattern("[A-Za-z0-9+/]{20}");
+    }
 }

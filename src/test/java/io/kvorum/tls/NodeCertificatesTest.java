@@ -1,90 +1,136 @@
 package io.kvorum.tls;
 
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.Extension;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Instant;
-import io.kvorum.testing.TestAuthority.Issued;
 
 class NodeCertificatesTest {
-@TempDir Path directory;
-private final LoggedLines log = LoggedLines.of(NodeCertificates.class.getName());
-private TestAuthority authority;
+    @TempDir
+    Path directory;
 
-@BeforeEach void makeAuthority() { authority = new TestAuthority(directory); }
+    private final LoggedLines log = LoggedLines.of(NodeCertificates.class.getName());
+    private TestAuthority authority;
 
-@AfterEach void close() { log.close(); }
+    @BeforeEach
+    void makeAuthority() {
+        authority = new TestAuthority(directory);
+    }
 
-private TlsFiles read(Issued own, String... more) { return new TlsFiles(Credentials.bestEngine(), authority.settings("required", own), more); }
+    @AfterEach
+    void close() {
+        log.close();
+    }
 
-private List<String> warnings() { return log.all().stream().filter(line -> line.startsWith("WARN")).toList(); }
+    private TlsFiles read(Issued own, String... more) {
+        return new TlsFiles(Credentials.bestEngine(), authority.settings("required", own), more);
+    }
 
-@Test void half_an_exchange_keeps_the_old_pair() throws IOException {
-Issued old = authority.node("node1");
-TlsFiles files = read(old);
-Issued next = authority.node("node1");
-Files.writeString(next.key(), old.bundle().getPrivateKeyPEM());
+    private List<String> warnings() {
+        return log.all().stream().filter(line -> line.startsWith("WARN")).toList();
+    }
 
-files.watch.look();
-assertThat(files.certificates.get().identity().certificate()).isEqualTo(old.bundle().getCertificate());
-assertThat(files.renewals).isEmpty();
+    @Test
+    void half_an_exchange_keeps_the_old_pair() throws IOException {
+        Issued old = authority.node("node1");
+        TlsFiles files = read(old);
+        Issued next = authority.node("node1");
+        Files.writeString(next.key(), old.bundle().getPrivateKeyPEM());
 
-Files.writeString(next.key(), next.bundle().getPrivateKeyPEM());
-files.watch.look();
-assertThat(files.renewals).singleElement().asString().contains(next.bundle().getCertificate().getSerialNumber().toString(16));
-assertThat(warnings()).isEmpty();
-}
+        files.watch.look();
+        assertThat(files.certificates.get().identity().certificate())
+                .isEqualTo(old.bundle().getCertificate());
+        assertThat(files.renewals).isEmpty();
 
-@Test void a_new_certificate_waits_until_it_is_valid() {
-TlsFiles files = read(authority.node("node1"));
-authority.node("node1", builder -> builder.notBefore(Instant.now().plus(Duration.ofHours(1))));
+        Files.writeString(next.key(), next.bundle().getPrivateKeyPEM());
+        files.watch.look();
+        assertThat(files.renewals)
+                .singleElement()
+                .asString()
+                .contains(next.bundle().getCertificate().getSerialNumber().toString(16));
+        assertThat(warnings()).isEmpty();
+    }
 
-files.watch.look();
-assertThat(files.renewals).isEmpty();
+    @Test
+    void a_new_certificate_waits_until_it_is_valid() {
+        TlsFiles files = read(authority.node("node1"));
+        authority.node("node1", builder -> builder.notBefore(Instant.now().plus(Duration.ofHours(1))));
 
-files.clock.advanceMillis(Duration.ofHours(2).toMillis());
-files.watch.look();
-assertThat(files.renewals).hasSize(1);
-}
+        files.watch.look();
+        assertThat(files.renewals).isEmpty();
 
-@Test void an_expiry_within_14_days_is_a_metric_and_a_daily_warning() {
-TlsFiles files = read(authority.node("node1"));
+        files.clock.advanceMillis(Duration.ofHours(2).toMillis());
+        files.watch.look();
+        assertThat(files.renewals).hasSize(1);
+    }
 
-assertThat(warningsAfter(files, Duration.ofDays(350))).isEmpty();
-assertThat(warningsAfter(files, Duration.ofDays(2))).satisfiesExactly(own -> assertThat(own).contains("tls.certificateFile", "expires at"), signer -> assertThat(signer).contains("tls.authoritiesFile"));
-assertThat(warningsAfter(files, Duration.ofHours(23))).hasSize(2);
-assertThat(warningsAfter(files, Duration.ofHours(1))).hasSize(4);
-assertThat(files.meters.get("kvorum.tls.expiry").gauges()).hasSize(2).allMatch(gauge -> Math.round(gauge.value() / 86_400) == 12);
-}
+    @Test
+    void an_expiry_within_14_days_is_a_metric_and_a_daily_warning() {
+        TlsFiles files = read(authority.node("node1"));
 
-private List<String> warningsAfter(TlsFiles files, Duration time) { files.clock.advanceMillis(time.toMillis()); files.certificates.remind(); return warnings(); }
+        assertThat(warningsAfter(files, Duration.ofDays(350))).isEmpty();
+        assertThat(warningsAfter(files, Duration.ofDays(2)))
+                .satisfiesExactly(
+                        own -> assertThat(own).contains("tls.certificateFile", "expires at"),
+                        signer -> assertThat(signer).contains("tls.authoritiesFile"));
+        assertThat(warningsAfter(files, Duration.ofHours(23))).hasSize(2);
+        assertThat(warningsAfter(files, Duration.ofHours(1))).hasSize(4);
+        assertThat(files.meters.get("kvorum.tls.expiry").gauges())
+                .hasSize(2)
+                .allMatch(gauge -> Math.round(gauge.value() / 86_400) == 12);
+    }
 
-@Test void a_certificate_that_is_no_members_is_warned_of() {
-read(authority.client("shop"));
-read(new TestAuthority(directory.resolve("other")).node("node1"));
+    private List<String> warningsAfter(TlsFiles files, Duration time) {
+        files.clock.advanceMillis(time.toMillis());
+        files.certificates.remind();
+        return warnings();
+    }
 
-assertThat(String.join("\n", warnings())).hasLineCount(4).contains("at localhost (http.advertised)", "must be node1", "serverAuth and clientAuth", "no valid chain");
-}
+    @Test
+    void a_certificate_that_is_no_members_is_warned_of() {
+        read(authority.client("shop"));
+        read(new TestAuthority(directory.resolve("other")).node("node1"));
 
-@ParameterizedTest @CsvSource({"KV1.example.net, 0", "a.kv1.example.net, 1", "[::1], 0", "127.0.0.1, 1"})
-void the_advertised_host_is_looked_for_as_a_caller_does(String host, int warnings) throws IOException { byte[] names = new GeneralNames(new GeneralName[] {new GeneralName(GeneralName.dNSName, "*.example.net"), new GeneralName(GeneralName.iPAddress, "::1")}).getEncoded();
-read(authority.node("node1", builder -> builder.addExtensionOctetString(Extension.subjectAlternativeName.getId(), false, names)), "http.advertised=" + host + ":8080");
+        assertThat(String.join("\n", warnings()))
+                .hasLineCount(4)
+                .contains(
+                        "at localhost (http.advertised)",
+                        "must be node1",
+                        "serverAuth and clientAuth",
+                        "no valid chain");
+    }
 
-assertThat(warnings()).hasSize(warnings);
-}
+    @ParameterizedTest
+    @CsvSource({"KV1.example.net, 0", "a.kv1.example.net, 1", "[::1], 0", "127.0.0.1, 1"})
+    void the_advertised_host_is_looked_for_as_a_caller_does(String host, int warnings) throws IOException {
+        byte[] names = new GeneralNames(new GeneralName[] {
+                    new GeneralName(GeneralName.dNSName, "*.example.net"), new GeneralName(GeneralName.iPAddress, "::1")
+                })
+                .getEncoded();
+        read(
+                authority.node(
+                        "node1",
+                        builder -> builder.addExtensionOctetString(
+                                Extension.subjectAlternativeName.getId(), false, names)),
+                "http.advertised=" + host + ":8080");
+
+        assertThat(warnings()).hasSize(warnings);
+    }
 }

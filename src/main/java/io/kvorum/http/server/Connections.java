@@ -1,6 +1,5 @@
 package io.kvorum.http.server;
 
-import java.util.function.Consumer;
 import io.kvorum.port.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +13,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,11 +46,11 @@ public final class Connections {
     }
 
     /**
- * To be told of each before anything is read.
- *
- * @param below adds what lies between HTTP and the socket, see {@link TlsPort#receive}
- */
-public void opened(HttpConnection connection, Consumer<Channel> below) {
+     * To be told of each before anything is read.
+     *
+     * @param below adds what lies between HTTP and the socket, see {@link TlsPort#receive}
+     */
+    public void opened(HttpConnection connection, Consumer<Channel> below) {
         int open = load.connectionOpened();
         ConnectionLimits limits = load.limits();
         connection.closeHandler(closed -> {
@@ -82,7 +82,9 @@ public void opened(HttpConnection connection, Consumer<Channel> below) {
         ((HttpServerConnection) connection).channelHandlerContext().channel().flush();
     }
 
-    private static void arrange(ChannelPipeline pipeline, Consumer<Channel> below) { pipeline.addFirst(new LastWords()); below.accept(pipeline.channel());
+    private static void arrange(ChannelPipeline pipeline, Consumer<Channel> below) {
+        pipeline.addFirst(new LastWords());
+        below.accept(pipeline.channel());
         if (pipeline.get(ChunkedWriteHandler.class) != null) {
             // It sends files, and there are none here.
             pipeline.remove(ChunkedWriteHandler.class);

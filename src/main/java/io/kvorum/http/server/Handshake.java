@@ -1,119 +1,165 @@
 package io.kvorum.http.server;
 
-import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
-import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSession;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.NotSslRecordException;
 
 /**
  * The beginning of one connection: tells TLS from plain HTTP by the first byte, and sees the handshake through. Then it leaves the
  * pipeline, so requests pay nothing for it.
  */
 final class Handshake extends ChannelDuplexHandler {
-/** From the connection's opening. */
-static final long PATIENCE_MILLIS = 10_000;
-/** The type of a TLS record that holds a handshake. No request of HTTP begins with it. */
-private static final byte HELLO = 22;
-/** What comes while a step waits for its turn piles up in memory. Beyond this it stays in the socket. */
-private static final int MOST_BYTES = 32 * 1024;
+    /** From the connection's opening. */
+    static final long PATIENCE_MILLIS = 10_000;
+    /** The type of a TLS record that holds a handshake. No request of HTTP begins with it. */
+    private static final byte HELLO = 22;
+    /** What comes while a step waits for its turn piles up in memory. Beyond this it stays in the socket. */
+    private static final int MOST_BYTES = 32 * 1024;
 
-private final TlsPort port;
-private final InetAddress from;
-private final Supplier<Credentials> credentials;
-private final Scheduler scheduler;
-private ChannelHandlerContext context;
-private Handshakes.Place place;
-private Scheduler.Cancellable alarm;
-private SslHandler tls;
-private long bytes;
-private boolean ended;
+    private final TlsPort port;
+    private final InetAddress from;
+    private final Supplier<Credentials> credentials;
+    private final Scheduler scheduler;
+    private ChannelHandlerContext context;
+    private Handshakes.Place place;
+    private Scheduler.Cancellable alarm;
+    private SslHandler tls;
+    private long bytes;
+    private boolean ended;
 
-Handshake(TlsPort port, InetAddress from, Supplier<Credentials> credentials, Scheduler scheduler) { this.port = port; this.from = from; this.credentials = credentials; this.scheduler = scheduler; }
+    Handshake(TlsPort port, InetAddress from, Supplier<Credentials> credentials, Scheduler scheduler) {
+        this.port = port;
+        this.from = from;
+        this.credentials = credentials;
+        this.scheduler = scheduler;
+    }
 
-@Override public void handlerAdded(ChannelHandlerContext added) {
-context = added;
-place = port.begin(from, () -> refuse(TlsPort.Refusal.CROWDED, "too many handshakes are under way, and this source has most"));
-alarm = scheduler.after(PATIENCE_MILLIS, () -> refuse(TlsPort.Refusal.LATE, "no handshake within " + PATIENCE_MILLIS + " ms"));
-}
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        place = port.begin(
+                from,
+                () -> refuse(TlsPort.Refusal.CROWDED, "too many handshakes are under way, and this source has most"));
+        alarm = scheduler.after(
+                PATIENCE_MILLIS, () -> refuse(TlsPort.Refusal.LATE, "no handshake within " + PATIENCE_MILLIS + " ms"));
+    }
 
-@Override public void channelRead(ChannelHandlerContext read, Object message) {
-ByteBuf arrived = (ByteBuf) message;
-if (ended || !arrived.isReadable()) { arrived.release(); return; }
-if (tls == null && arrived.getByte(arrived.readerIndex()) != HELLO) {
-end();
-read.pipeline().remove(this);
-} else {
-if (tls == null) { beginTls(); }
-bytes += arrived.readableBytes();
-if (bytes > MOST_BYTES) { read.channel().config().setAutoRead(false); }
-}
-read.fireChannelRead(arrived);
-}
+    @Override
+    public void channelRead(ChannelHandlerContext read, Object message) {
+        ByteBuf arrived = (ByteBuf) message;
+        if (ended || !arrived.isReadable()) {
+            arrived.release();
+            return;
+        }
+        if (tls == null && arrived.getByte(arrived.readerIndex()) != HELLO) {
+            end();
+            read.pipeline().remove(this);
+        } else {
+            if (tls == null) {
+                beginTls();
+            }
+            bytes += arrived.readableBytes();
+            if (bytes > MOST_BYTES) {
+                read.channel().config().setAutoRead(false);
+            }
+        }
+        read.fireChannelRead(arrived);
+    }
 
-/** During a handshake Netty asks for more even when reading is paused. */
-@Override public void read(ChannelHandlerContext asked) { if (bytes <= MOST_BYTES) { asked.read(); } }
+    /** During a handshake Netty asks for more even when reading is paused. */
+    @Override
+    public void read(ChannelHandlerContext asked) {
+        if (bytes <= MOST_BYTES) {
+            asked.read();
+        }
+    }
 
-/** No refusal: balancers open a connection just to see that they can. */
-@Override public void channelInactive(ChannelHandlerContext closed) { end(); closed.fireChannelInactive(); }
+    /** No refusal: balancers open a connection just to see that they can. */
+    @Override
+    public void channelInactive(ChannelHandlerContext closed) {
+        end();
+        closed.fireChannelInactive();
+    }
 
-private void beginTls() {
-tls = credentials.get().server().newHandler(context.alloc(), this::compute);
-tls.setHandshakeTimeoutMillis(0);
-tls.handshakeFuture().addListener(result -> {
-if (result.isSuccess()) { admit(); } else { refuse(TlsPort.Refusal.FAILED, String.valueOf(result.cause() instanceof NotSslRecordException ? "what came is not TLS" : result.cause().getMessage())); } });
-context.pipeline().addAfter(context.name(), null, tls);
-}
+    private void beginTls() {
+        tls = credentials.get().server().newHandler(context.alloc(), this::compute);
+        tls.setHandshakeTimeoutMillis(0);
+        tls.handshakeFuture().addListener(result -> {
+            if (result.isSuccess()) {
+                admit();
+            } else {
+                refuse(
+                        TlsPort.Refusal.FAILED,
+                        String.valueOf(
+                                result.cause() instanceof NotSslRecordException
+                                        ? "what came is not TLS"
+                                        : result.cause().getMessage()));
+            }
+        });
+        context.pipeline().addAfter(context.name(), null, tls);
+    }
 
-private void compute(Runnable step) {
-if (tls.handshakeFuture().isSuccess()) {
-// A change of keys, which costs no more than a request.
-step.run();
-} else if (context.executor().inEventLoop()) { place.compute(step); }
-else { context.executor().execute(() -> place.compute(step)); }
-}
+    private void compute(Runnable step) {
+        if (tls.handshakeFuture().isSuccess()) {
+            // A change of keys, which costs no more than a request.
+            step.run();
+        } else if (context.executor().inEventLoop()) {
+            place.compute(step);
+        } else {
+            context.executor().execute(() -> place.compute(step));
+        }
+    }
 
-private void admit() {
-SSLSession session = tls.engine().getSession();
-List<X509Certificate> chain = Certificates.ofPeer(session);
-TlsState state = new TlsState(chain, credentials);
-if (!chain.isEmpty() && state.certified() == null) {
-// The engine does not look at the certificate of a session that is resumed.
-refuse(TlsPort.Refusal.FAILED, "the certificate has expired, or its authority was removed"); }
-if (!end()) { return; }
-if (session.getProtocol().equals("TLSv1.2") && !(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
-// So a renegotiation fails before it costs anything. The JDK's switch for that holds for the whole process.
-// BoringSSL refuses by itself.
-tls.engine().setEnabledProtocols(new String[0]); }
-state.attachTo(context.channel());
-port.succeeded();
-context.pipeline().remove(this);
-context.channel().config().setAutoRead(true);
-}
+    private void admit() {
+        SSLSession session = tls.engine().getSession();
+        List<X509Certificate> chain = Certificates.ofPeer(session);
+        TlsState state = new TlsState(chain, credentials);
+        if (!chain.isEmpty() && state.certified() == null) {
+            // The engine does not look at the certificate of a session that is resumed.
+            refuse(TlsPort.Refusal.FAILED, "the certificate has expired, or its authority was removed");
+        }
+        if (!end()) {
+            return;
+        }
+        if (session.getProtocol().equals("TLSv1.2") && !(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
+            // So a renegotiation fails before it costs anything. The JDK's switch for that holds for the whole process.
+            // BoringSSL refuses by itself.
+            tls.engine().setEnabledProtocols(new String[0]);
+        }
+        state.attachTo(context.channel());
+        port.succeeded();
+        context.pipeline().remove(this);
+        context.channel().config().setAutoRead(true);
+    }
 
-@SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
-private void refuse(TlsPort.Refusal refusal, String why) {
-if (end()) {
-port.refused(from, refusal, why);
-// Not at once: the engine has yet to send the alert that tells the caller why.
-context.executor().execute(() -> context.close());
-} }
+    @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
+    private void refuse(TlsPort.Refusal refusal, String why) {
+        if (end()) {
+            port.refused(from, refusal, why);
+            // Not at once: the engine has yet to send the alert that tells the caller why.
+            context.executor().execute(() -> context.close());
+        }
+    }
 
-/** Whether it had not ended before. */
-private boolean end() {
-if (ended) { return false; }
-ended = true;
-alarm.cancel();
-place.leave();
-return true;
-}
+    /** Whether it had not ended before. */
+    private boolean end() {
+        if (ended) {
+            return false;
+        }
+        ended = true;
+        alarm.cancel();
+        place.leave();
+        return true;
+    }
 }

@@ -1,12 +1,12 @@
 package io.kvorum.http.server;
 
-import io.vertx.core.Future;
-import java.util.concurrent.TimeUnit;
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Credentials;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.EnumMap;
@@ -14,63 +14,91 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import io.micrometer.core.instrument.Counter;
 
 /**
  * Lets a server for plain HTTP take TLS on the same port. Vert.x has only one or the other, and tells of a TLS connection when the
  * handshake is over, which is too late to count or bound it. Made and used on the server's event loop.
  */
 public final class TlsPort {
-private static final int MOST_HANDSHAKES = 2_048;
-/** In one turn of the loop. Each leaves it a little to do, and its requests wait for that. */
-private static final int STEPS = 8;
-private static final int IPV6_NETWORK_BYTES = 8;
+    private static final int MOST_HANDSHAKES = 2_048;
+    /** In one turn of the loop. Each leaves it a little to do, and its requests wait for that. */
+    private static final int STEPS = 8;
 
-/** Why a connection was closed before its first request. */
-enum Refusal { FAILED, LATE, CROWDED }
+    private static final int IPV6_NETWORK_BYTES = 8;
 
-private final Supplier<Credentials> credentials;
-private final Scheduler scheduler;
-private final Handshakes handshakes;
-private final BiConsumer<String, String> trail;
-private final Counter done;
-private final Map<Refusal, Counter> refusals = new EnumMap<>(Refusal.class);
+    /** Why a connection was closed before its first request. */
+    enum Refusal {
+        FAILED,
+        LATE,
+        CROWDED
+    }
 
-/**
- * @param context of the server
- * @param trail is told the address and the reason of each refusal
- */
-public TlsPort(Supplier<Credentials> credentials, ServerLoad load, Context context, Scheduler scheduler, MeterRegistry meters, BiConsumer<String, String> trail) {
-this.credentials = credentials;
-this.scheduler = scheduler;
-this.trail = trail;
-// The other half is for those who are in already.
-int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2));
-this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
-this.done = counter(meters, "ok");
-for (Refusal refusal : Refusal.values()) { refusals.put(refusal, counter(meters, refusal.name().toLowerCase(Locale.ROOT))); }
-}
+    private final Supplier<Credentials> credentials;
+    private final Scheduler scheduler;
+    private final Handshakes handshakes;
+    private final BiConsumer<String, String> trail;
+    private final Counter done;
+    private final Map<Refusal, Counter> refusals = new EnumMap<>(Refusal.class);
 
-/** On one thread at a time. The timer lets the loop look at its sockets before the next step is begun. */
-private static Future<?> apart(Context context, Runnable step) { return context.executeBlocking(Executors.callable(step)).eventually(() -> context.owner().timer(1, TimeUnit.NANOSECONDS)); }
+    /**
+     * @param context of the server
+     * @param trail is told the address and the reason of each refusal
+     */
+    public TlsPort(
+            Supplier<Credentials> credentials,
+            ServerLoad load,
+            Context context,
+            Scheduler scheduler,
+            MeterRegistry meters,
+            BiConsumer<String, String> trail) {
+        this.credentials = credentials;
+        this.scheduler = scheduler;
+        this.trail = trail;
+        // The other half is for those who are in already.
+        int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2));
+        this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
+        this.done = counter(meters, "ok");
+        for (Refusal refusal : Refusal.values()) {
+            refusals.put(refusal, counter(meters, refusal.name().toLowerCase(Locale.ROOT)));
+        }
+    }
 
-private static Counter counter(MeterRegistry meters, String result) {
-return Counter.builder("kvorum.tls.handshakes").description("TLS handshakes of callers, by how they ended").tag("result", result).register(meters); }
+    /** On one thread at a time. The timer lets the loop look at its sockets before the next step is begun. */
+    private static Future<?> apart(Context context, Runnable step) {
+        return context.executeBlocking(Executors.callable(step))
+                .eventually(() -> context.owner().timer(1, TimeUnit.NANOSECONDS));
+    }
 
-/** For a connection of which nothing was read yet. */
-public void receive(Channel channel) {
-if (channel.remoteAddress() instanceof InetSocketAddress from) { channel.pipeline().addFirst(new Handshake(this, from.getAddress(), credentials, scheduler)); }
-}
+    private static Counter counter(MeterRegistry meters, String result) {
+        return Counter.builder("kvorum.tls.handshakes")
+                .description("TLS handshakes of callers, by how they ended")
+                .tag("result", result)
+                .register(meters);
+    }
 
-Handshakes.Place begin(InetAddress from, Runnable displaced) {
-// Whoever has one address of IPv6 has the whole network.
-byte[] address = from.getAddress();
-return handshakes.begin(HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES)), displaced);
-}
+    /** For a connection of which nothing was read yet. */
+    public void receive(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress from) {
+            channel.pipeline().addFirst(new Handshake(this, from.getAddress(), credentials, scheduler));
+        }
+    }
 
-void succeeded() { done.increment(); }
+    Handshakes.Place begin(InetAddress from, Runnable displaced) {
+        // Whoever has one address of IPv6 has the whole network.
+        byte[] address = from.getAddress();
+        return handshakes.begin(
+                HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES)), displaced);
+    }
 
-void refused(InetAddress from, Refusal refusal, String why) { refusals.get(refusal).increment(); trail.accept(from.getHostAddress(), why); }
+    void succeeded() {
+        done.increment();
+    }
+
+    void refused(InetAddress from, Refusal refusal, String why) {
+        refusals.get(refusal).increment();
+        trail.accept(from.getHostAddress(), why);
+    }
 }

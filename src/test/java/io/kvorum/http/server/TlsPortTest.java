@@ -1,180 +1,225 @@
 package io.kvorum.http.server;
 
-import io.kvorum.tls.Credentials;
-import io.netty.handler.ssl.SslProvider;
-import java.io.DataInputStream;
+import static io.kvorum.testing.Futures.await;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
 import io.kvorum.testing.TlsServer;
+import io.kvorum.tls.Credentials;
+import io.netty.handler.ssl.SslProvider;
 import io.vertx.core.Vertx;
+import io.vertx.core.transport.Transport;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.kvorum.testing.Futures.await;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLContext;
-import java.time.Instant;
-import io.kvorum.testing.TestAuthority.Issued;
-import io.vertx.core.transport.Transport;
-import java.net.Socket;
 
 class TlsPortTest {
-private static final int PATIENCE = 30_000;
-@TempDir Path directory;
-private final List<Socket> sockets = new ArrayList<>();
-private TestAuthority authority;
-private TlsFiles files;
-private Vertx vertx;
-private TlsServer server;
+    private static final int PATIENCE = 30_000;
 
-private void start(Transport transport, String... settings) {
-authority = new TestAuthority(directory);
-files = new TlsFiles(engine(), authority.settings("optional", authority.node("node1")));
-vertx = Vertx.builder().withTransport(transport).build();
-server = new TlsServer(vertx, files, settings);
-}
+    @TempDir
+    Path directory;
 
-SslProvider engine() { return Credentials.bestEngine(); }
+    private final List<Socket> sockets = new ArrayList<>();
+    private TestAuthority authority;
+    private TlsFiles files;
+    private Vertx vertx;
+    private TlsServer server;
 
-@AfterEach void close() throws IOException { await(vertx.close()); for (Socket socket : sockets) { socket.close(); } }
+    private void start(Transport transport, String... settings) {
+        authority = new TestAuthority(directory);
+        files = new TlsFiles(engine(), authority.settings("optional", authority.node("node1")));
+        vertx = Vertx.builder().withTransport(transport).build();
+        server = new TlsServer(vertx, files, settings);
+    }
 
-private Socket plain(String from) throws IOException {
-Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getAllByName(from)[0], 0);
-sockets.add(socket);
-socket.setSoTimeout(PATIENCE);
-socket.setTcpNoDelay(true);
-return socket;
-}
+    SslProvider engine() {
+        return Credentials.bestEngine();
+    }
 
-private SSLSocket tls(SSLContext context, String protocol) throws IOException {
-SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain("127.0.0.1"), "localhost", server.port(), true);
-socket.setEnabledProtocols(new String[] {protocol});
-return socket;
-}
+    @AfterEach
+    void close() throws IOException {
+        await(vertx.close());
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
 
-private static String ask(Socket socket, String body) throws IOException {
-socket.getOutputStream().write(RawHttp.request("PUT", "/", body.getBytes(US_ASCII)));
-DataInputStream in = new DataInputStream(socket.getInputStream());
-StringBuilder head = new StringBuilder();
-while (head.indexOf("\r\n\r\n") < 0) { head.append((char) in.readByte()); }
-return new String(in.readNBytes(Integer.parseInt(head.toString().replaceAll("(?s).*content-length: (\\d+).*", "$1"))), US_ASCII);
-}
+    private Socket plain(String from) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getAllByName(from)[0], 0);
+        sockets.add(socket);
+        socket.setSoTimeout(PATIENCE);
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
 
-@ParameterizedTest @MethodSource("io.kvorum.http.server.ConnectionsTest#transports")
-void one_port_takes_plain_and_tls_and_knows_the_caller_from_the_first_request_on(Transport transport) throws IOException {
-start(transport);
-String large = "x".repeat(300_000);
+    private SSLSocket tls(SSLContext context, String protocol) throws IOException {
+        SSLSocket socket = (SSLSocket)
+                context.getSocketFactory().createSocket(plain("127.0.0.1"), "localhost", server.port(), true);
+        socket.setEnabledProtocols(new String[] {protocol});
+        return socket;
+    }
 
-assertThat(ask(plain("127.0.0.1"), "")).isEqualTo("plain");
-assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
-assertThat(ask(tls(authority.context(authority.client("shop")), "TLSv1.2"), "")).isEqualTo("client shop");
-// It follows the handshake at once, and is more than is read before that is done.
-assertThat(ask(tls(authority.context(authority.node("node2")), "TLSv1.3"), large)).isEqualTo("node node2" + large);
-assertThat(server.handshakes("ok")).isEqualTo(3);
-}
+    private static String ask(Socket socket, String body) throws IOException {
+        socket.getOutputStream().write(RawHttp.request("PUT", "/", body.getBytes(US_ASCII)));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readByte());
+        }
+        return new String(
+                in.readNBytes(Integer.parseInt(head.toString().replaceAll("(?s).*content-length: (\\d+).*", "$1"))),
+                US_ASCII);
+    }
 
-@Test void a_weak_cipher_and_an_expired_certificate_are_refused_and_counted() throws IOException {
-start(Transport.NIO);
-SSLSocket weak = tls(authority.context(null), "TLSv1.2");
-weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256"});
-Issued expired = authority.issue("old", "old", builder -> builder.notAfter(Instant.now().minusSeconds(60)));
+    @ParameterizedTest
+    @MethodSource("io.kvorum.http.server.ConnectionsTest#transports")
+    void one_port_takes_plain_and_tls_and_knows_the_caller_from_the_first_request_on(Transport transport)
+            throws IOException {
+        start(transport);
+        String large = "x".repeat(300_000);
 
-assertThatThrownBy(weak::startHandshake).hasMessageContaining("handshake_failure");
-assertThatThrownBy(() -> ask(tls(authority.context(expired), "TLSv1.3"), "")).isInstanceOf(IOException.class);
+        assertThat(ask(plain("127.0.0.1"), "")).isEqualTo("plain");
+        assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
+        assertThat(ask(tls(authority.context(authority.client("shop")), "TLSv1.2"), ""))
+                .isEqualTo("client shop");
+        // It follows the handshake at once, and is more than is read before that is done.
+        assertThat(ask(tls(authority.context(authority.node("node2")), "TLSv1.3"), large))
+                .isEqualTo("node node2" + large);
+        assertThat(server.handshakes("ok")).isEqualTo(3);
+    }
 
-server.awaitConnections(0);
-assertThat(server.requests).hasValue(0);
-assertThat(server.handshakes("failed")).isEqualTo(2);
-assertThat(server.refusals).hasSize(2).first().asString().startsWith("127.0.0.1").containsIgnoringCase("cipher");
-}
+    @Test
+    void a_weak_cipher_and_an_expired_certificate_are_refused_and_counted() throws IOException {
+        start(Transport.NIO);
+        SSLSocket weak = tls(authority.context(null), "TLSv1.2");
+        weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256"});
+        Issued expired = authority.issue(
+                "old", "old", builder -> builder.notAfter(Instant.now().minusSeconds(60)));
 
-@Test void a_caller_may_change_keys_but_not_negotiate_again() throws IOException {
-start(Transport.NIO);
-SSLSocket modern = tls(authority.context(null), "TLSv1.3");
-SSLSocket older = tls(authority.context(null), "TLSv1.2");
-ask(modern, "");
-ask(older, "");
+        assertThatThrownBy(weak::startHandshake).hasMessageContaining("handshake_failure");
+        assertThatThrownBy(() -> ask(tls(authority.context(expired), "TLSv1.3"), ""))
+                .isInstanceOf(IOException.class);
 
-modern.startHandshake();
+        server.awaitConnections(0);
+        assertThat(server.requests).hasValue(0);
+        assertThat(server.handshakes("failed")).isEqualTo(2);
+        assertThat(server.refusals)
+                .hasSize(2)
+                .first()
+                .asString()
+                .startsWith("127.0.0.1")
+                .containsIgnoringCase("cipher");
+    }
 
-assertThat(ask(modern, "")).isEqualTo("nobody");
-assertThatThrownBy(() -> { older.startHandshake(); ask(older, ""); ask(older, ""); }).isInstanceOf(IOException.class);
-server.awaitConnections(1);
-}
+    @Test
+    void a_caller_may_change_keys_but_not_negotiate_again() throws IOException {
+        start(Transport.NIO);
+        SSLSocket modern = tls(authority.context(null), "TLSv1.3");
+        SSLSocket older = tls(authority.context(null), "TLSv1.2");
+        ask(modern, "");
+        ask(older, "");
 
-@Test void a_renewal_holds_for_new_connections_and_leaves_the_old_open() throws IOException {
-start(Transport.NIO);
-SSLSocket kept = tls(authority.context(authority.client("shop")), "TLSv1.3");
-ask(kept, "");
+        modern.startHandshake();
 
-Issued renewed = authority.node("node1");
-files.watch.look();
+        assertThat(ask(modern, "")).isEqualTo("nobody");
+        assertThatThrownBy(() -> {
+                    older.startHandshake();
+                    ask(older, "");
+                    ask(older, "");
+                })
+                .isInstanceOf(IOException.class);
+        server.awaitConnections(1);
+    }
 
-assertThat(tls(authority.context(null), "TLSv1.3").getSession().getPeerCertificates()[0]).isEqualTo(renewed.bundle().getCertificate());
-assertThat(ask(kept, "")).isEqualTo("client shop");
-}
+    @Test
+    void a_renewal_holds_for_new_connections_and_leaves_the_old_open() throws IOException {
+        start(Transport.NIO);
+        SSLSocket kept = tls(authority.context(authority.client("shop")), "TLSv1.3");
+        ask(kept, "");
 
-@ParameterizedTest @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-void neither_a_connection_nor_a_session_outlives_its_authority(String protocol) throws IOException {
-start(Transport.NIO);
-SSLContext shop = authority.context(authority.client("shop"));
-SSLSocket kept = tls(shop, protocol);
-ask(kept, "");
-assertThat(ask(tls(shop, protocol), "")).as("resumed").isEqualTo("client shop");
+        Issued renewed = authority.node("node1");
+        files.watch.look();
 
-Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
-files.watch.look();
+        assertThat(tls(authority.context(null), "TLSv1.3").getSession().getPeerCertificates()[0])
+                .isEqualTo(renewed.bundle().getCertificate());
+        assertThat(ask(kept, "")).isEqualTo("client shop");
+    }
 
-assertThat(ask(kept, "")).isEqualTo("nobody");
-assertThat(ask(tls(shop, protocol), "")).isEqualTo("nobody");
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void neither_a_connection_nor_a_session_outlives_its_authority(String protocol) throws IOException {
+        start(Transport.NIO);
+        SSLContext shop = authority.context(authority.client("shop"));
+        SSLSocket kept = tls(shop, protocol);
+        ask(kept, "");
+        assertThat(ask(tls(shop, protocol), "")).as("resumed").isEqualTo("client shop");
 
-@Test void a_key_of_rsa_does_too() throws IOException {
-start(Transport.NIO);
-authority.node("node1", builder -> builder.rsa2048().addSanDnsName("localhost"));
-files.watch.look();
+        Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
+        files.watch.look();
 
-assertThat(files.renewals).hasSize(1);
-assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
-assertThat(ask(tls(authority.context(null), "TLSv1.2"), "")).isEqualTo("nobody");
-}
+        assertThat(ask(kept, "")).isEqualTo("nobody");
+        assertThat(ask(tls(shop, protocol), "")).isEqualTo("nobody");
+    }
 
-@Test void silence_and_half_a_handshake_end_in_time() throws IOException {
-start(Transport.NIO);
-Socket served = plain("127.0.0.1");
-ask(served, "");
-plain("127.0.0.1");
-plain("127.0.0.1").getOutputStream().write(new byte[] {22, 3, 1});
-server.awaitConnections(3);
+    @Test
+    void a_key_of_rsa_does_too() throws IOException {
+        start(Transport.NIO);
+        authority.node("node1", builder -> builder.rsa2048().addSanDnsName("localhost"));
+        files.watch.look();
 
-server.ringAfter(Handshake.PATIENCE_MILLIS); server.ringAfter(0);
+        assertThat(files.renewals).hasSize(1);
+        assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
+        assertThat(ask(tls(authority.context(null), "TLSv1.2"), "")).isEqualTo("nobody");
+    }
 
-server.awaitConnections(1);
-assertThat(server.handshakes("late")).isEqualTo(2);
-assertThat(ask(served, "")).isEqualTo("plain");
-}
+    @Test
+    void silence_and_half_a_handshake_end_in_time() throws IOException {
+        start(Transport.NIO);
+        Socket served = plain("127.0.0.1");
+        ask(served, "");
+        plain("127.0.0.1");
+        plain("127.0.0.1").getOutputStream().write(new byte[] {22, 3, 1});
+        server.awaitConnections(3);
 
-@Test void a_source_that_crowds_displaces_only_itself() throws IOException {
-start(Transport.NIO, "limits.connections=6");
-SSLSocket slow = tls(authority.context(null), "TLSv1.3");
-Socket first = plain("127.0.0.2");
-for (int i = 0; i < 10; i++) { plain("127.0.0.2"); }
+        server.ringAfter(Handshake.PATIENCE_MILLIS);
+        server.ringAfter(0);
 
-assertThat(first.getInputStream().read()).isEqualTo(-1);
-assertThat(ask(slow, "")).isEqualTo("nobody");
-assertThat(server.refusals).isNotEmpty().allMatch(line -> line.startsWith("127.0.0.2 too many"));
-}
+        server.awaitConnections(1);
+        assertThat(server.handshakes("late")).isEqualTo(2);
+        assertThat(ask(served, "")).isEqualTo("plain");
+    }
+
+    @Test
+    void a_source_that_crowds_displaces_only_itself() throws IOException {
+        start(Transport.NIO, "limits.connections=6");
+        SSLSocket slow = tls(authority.context(null), "TLSv1.3");
+        Socket first = plain("127.0.0.2");
+        for (int i = 0; i < 10; i++) {
+            plain("127.0.0.2");
+        }
+
+        assertThat(first.getInputStream().read()).isEqualTo(-1);
+        assertThat(ask(slow, "")).isEqualTo("nobody");
+        assertThat(server.refusals).isNotEmpty().allMatch(line -> line.startsWith("127.0.0.2 too many"));
+    }
 }
