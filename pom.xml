@@ -181,6 +181,12 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
     </dependency>
+    <!-- Error Prone reads the annotations of the options that PeerEngines extends. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-codegen-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- TLS by BoringSSL. An application gets that of the JDK unless it asks for these. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -490,7 +496,7 @@
               <goal>add-third-party</goal>
             </goals>
             <configuration>
-              <excludedScopes>test</excludedScopes>
+              <excludedScopes>test,provided</excludedScopes>
               <outputDirectory>${project.build.directory}/licenses</outputDirectory>
               <thirdPartyFilename>THIRD-PARTY.txt</thirdPartyFilename>
             </configuration>
