@@ -35,6 +35,7 @@ public final class AccessControl {
     private final Jwts jwts;
     private final MeterRegistry meters;
     private final Counter anonymous;
+    private final Counter plain;
     private volatile Accounts accounts = Accounts.NONE;
     private volatile boolean hasAccounts;
 
@@ -52,6 +53,9 @@ public final class AccessControl {
                 : new Jwts(config.jwt(), clock, config.clock().maxSkewMs());
         this.hasAccounts = jwts != null;
         this.meters = meters;
+        this.plain = Counter.builder("kvorum.tls.plain.requests")
+                .description("Requests without TLS that got in only because tls.mode is optional")
+                .register(meters);
         this.anonymous = Counter.builder("kvorum.access.anonymous")
                 .description("Requests that proved nothing, and got in only because access.required is false")
                 .register(meters);
@@ -198,6 +202,10 @@ public final class AccessControl {
 
     boolean hasAccounts() {
         return hasAccounts;
+    }
+
+    void countPlain() {
+        plain.increment();
     }
 
     void countAnonymous() {

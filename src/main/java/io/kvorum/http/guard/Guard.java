@@ -49,6 +49,9 @@ public final class Guard {
                     FailureCode.TLS_REQUIRED,
                     "This node takes TLS only (tls.mode is required): use https:// with the same port");
         }
+        if (tls == TlsMode.OPTIONAL && TlsState.of(request.connection()) == null) {
+            control.countPlain();
+        }
         pages.requireHost(request);
     }
 
