@@ -35,7 +35,7 @@ final class CredentialOptions {
 
     /**
      * Makes the first {@code --key} beside {@code --cert} the private key, as curl has it. Any other names a key of the store, like those
-     * that {@code xargs} appends.
+     * that xargs appends.
      */
     static String[] withKeySpeltOut(String[] args) {
         List<String> flags = Stream.of(args)

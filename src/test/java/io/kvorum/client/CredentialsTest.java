@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tokens and TLS of the client, against servers that do as they are told. */
 class CredentialsTest {
     private static final String SECRET = "s3cr3t";
-    private static final Instant YESTERDAY = Instant.now().minus(Duration.ofDays(1));
+    private final Instant yesterday = Instant.now().minus(Duration.ofDays(1));
 
     @TempDir
     private static Path directory;
@@ -126,7 +126,7 @@ class CredentialsTest {
         isNotSent(
                 tls(
                         authority.node(
-                                "old", node -> node.addSanIpAddress("127.0.0.1").notAfter(YESTERDAY)),
+                                "old", node -> node.addSanIpAddress("127.0.0.1").notAfter(yesterday)),
                         "TLSv1.3"),
                 "has expired; renew");
         isNotSent(plain(FailureCode.NOT_FOUND).authorities(authority.file()), "use http://");
@@ -135,7 +135,7 @@ class CredentialsTest {
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void a_write_with_a_refused_certificate_is_not_applied(String protocol) {
-        TestAuthority.Issued old = authority.issue("ann", "ann", client -> client.notAfter(YESTERDAY));
+        TestAuthority.Issued old = authority.issue("ann", "ann", client -> client.notAfter(yesterday));
         isNotSent(
                 tls(authority.node("node1"), protocol).certificate(old.certificate(), old.key()),
                 "client's certificate");
