@@ -4,7 +4,7 @@
 #   docker compose -f deploy/compose.yaml up -d
 #   java -jar target/kvorum.jar cluster nodes --server http://localhost:8080
 #
-# The volumes outlive `down`; `down --volumes` deletes the data.
+# The volumes outlive `down`; `down --volumes` deletes the data. compose.secure.yaml adds TLS and accounts.
 x-node: &node
   image: ${CLUSTER_IMAGE:-kvorum:dev}
   read_only: true
@@ -19,7 +19,7 @@ x-node: &node
   # In-flight requests finish, for which they have quorum.maxTimeoutMs (30 s), and a snapshot is written before the node
   # exits; then it starts faster.
   stop_grace_period: 60s
-  # The image has no shell and no curl: the jar asks itself.
+  # The image has no shell and no curl: the jar asks itself. That needs neither TLS nor an account.
   healthcheck:
     test: ["CMD", "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m",
            "-jar", "/app/kvorum.jar", "health", "--server", "http://localhost:8080"]

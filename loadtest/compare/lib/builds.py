@@ -44,7 +44,7 @@ def run(context: Any) -> None:
     show(cells, jars)
 
 
-def one_start(context: Any, kinds: list[type], number: int) -> dict[str, list[list[float]]]:
+def one_start(context: Any, kinds: list[Any], number: int) -> dict[str, list[list[float]]]:
     """For each operation and round the microseconds of a request, in the order of the kinds."""
     options = context.options
     # The builds take turns in being the first to start.
@@ -59,7 +59,8 @@ def one_start(context: Any, kinds: list[type], number: int) -> dict[str, list[li
             for op in OPS * options.rounds:
                 found = costs(subjects, load_of(options, op, CONNECTIONS), options.seconds)
                 measured[op].append([found[order.index(i)] for i in range(len(kinds))])
-                progress(f"{subjects[0].name}, start {number + 1}, {op}: " + ", ".join(f"{us:.2f} µs" for us in measured[op][-1]))
+                told = ", ".join(f"{kind.name} {us:.2f} µs" for kind, us in zip(kinds, measured[op][-1], strict=True))
+                progress(f"start {number + 1}, {op}: {told}")
     return measured
 
 

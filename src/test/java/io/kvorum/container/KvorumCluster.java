@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startables;
 
@@ -49,10 +50,16 @@ final class KvorumCluster implements AutoCloseable {
 
     /** Skips the test where no engine answers; returns when every node is ready. */
     static KvorumCluster start() {
+        return start(node -> {});
+    }
+
+    /** The same, with whatever the test adds to each container. */
+    static KvorumCluster start(Consumer<NodeContainer> prepare) {
         DockerEngine.require();
         KvorumCluster cluster = new KvorumCluster();
         OPEN.add(cluster);
         try {
+            cluster.nodes.forEach(prepare);
             Startables.deepStart(cluster.nodes).join();
         } catch (RuntimeException e) {
             cluster.close();

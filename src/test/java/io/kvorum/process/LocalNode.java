@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A node with an address and a data directory of its own, that can be started again and again as one process after another. */
 final class LocalNode implements AutoCloseable {
@@ -50,6 +51,13 @@ final class LocalNode implements AutoCloseable {
 
     void start() {
         process = KvorumProcess.run(directory, arguments);
+    }
+
+    /** With further settings, by their paths. */
+    void start(Map<String, String> settings) {
+        List<String> all = new ArrayList<>(arguments);
+        settings.forEach((path, value) -> all.addAll(List.of("--set", path + "=" + value)));
+        process = KvorumProcess.run(directory, all);
     }
 
     void awaitReady() {

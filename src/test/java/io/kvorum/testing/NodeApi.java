@@ -17,12 +17,15 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /**
  * One running node as a stranger sees it: plain HTTP, none of our own classes on the way. Calls block until the node answered,
  * the connection broke or {@link #PATIENCE} has passed; none of these throws. Thread-safe.
+ *
+ * @param token goes with every request; null for none
  */
-public record NodeApi(URI base) {
+public record NodeApi(URI base, HttpClient http, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Far above every deadline a node keeps by itself, so that running into it is a finding. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -60,6 +63,23 @@ public record NodeApi(URI base) {
         public String outcome() {
             return body.path("outcome").asText();
         }
+    }
+
+    public NodeApi(URI base) {
+        this(base, HTTP, null);
+    }
+
+    /** The same node over TLS, under the name localhost, on connections of its own. */
+    public NodeApi overTls(SSLContext trust) {
+        HttpClient client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(trust)
+                .build();
+        return new NodeApi(URI.create("https://localhost:" + base.getPort()), client, token);
+    }
+
+    public NodeApi withToken(String another) {
+        return new NodeApi(base, http, another);
     }
 
     public static NodeApi onLoopback(int port) {
@@ -106,6 +126,16 @@ public record NodeApi(URI base) {
         return send(request("/health").GET());
     }
 
+    /** A GET of any path. */
+    public Answer ask(String path) {
+        return send(request(path).GET());
+    }
+
+    /** Whether it takes so many members for up, itself included. */
+    public boolean reaches(int members) {
+        return health().body().path("reachable").asInt() == members;
+    }
+
     public boolean isReady() {
         return send(request("/health/ready").GET()).status() == 200;
     }
@@ -131,12 +161,14 @@ public record NodeApi(URI base) {
     }
 
     private HttpRequest.Builder request(String pathAndQuery) {
-        return HttpRequest.newBuilder(base.resolve(pathAndQuery)).timeout(PATIENCE);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(base.resolve(pathAndQuery)).timeout(PATIENCE);
+        return token == null ? request : request.header("Authorization", "Bearer " + token);
     }
 
-    private static Answer send(HttpRequest.Builder request) {
+    private Answer send(HttpRequest.Builder request) {
         try {
-            HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
+            HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
             return new Answer(
                     response.statusCode(),
                     response.body(),

@@ -1,0 +1,69 @@
+package io.kvorum.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+
+/** A directory that {@code deploy/make-certificates} writes to. */
+public record MadeCertificates(Path directory) {
+    /** Skips the test where the script cannot run. */
+    public static void assumeOpenSsl() {
+        assumeTrue(Program.isInstalled("openssl"), "No certificates can be made: there is no openssl");
+    }
+
+    public Program.Ended tryToMake(String... arguments) throws IOException, InterruptedException {
+        return Program.run(
+                Stream.concat(Stream.of("deploy/make-certificates", directory.toString()), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    public void make(String... arguments) throws IOException, InterruptedException {
+        Program.Ended ended = tryToMake(arguments);
+        assertThat(ended.status()).as(ended.output()).isZero();
+    }
+
+    public Path key(String name) {
+        return directory.resolve(name + "-key.pem");
+    }
+
+    public X509Certificate certificate(String name) throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(directory.resolve(name + ".pem"))) {
+            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+        }
+    }
+
+    /** For a client that trusts the authority, and has no session to resume. */
+    public SSLContext trust() throws IOException, GeneralSecurityException {
+        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+        authorities.load(null, null);
+        authorities.setCertificateEntry("ca", certificate("ca"));
+        TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
+        managers.init(authorities);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, managers.getTrustManagers(), null);
+        return context;
+    }
+
+    /** The serial number that a new connection to the node sees. */
+    public BigInteger serialAt(NodeApi node) throws IOException, GeneralSecurityException {
+        try (SSLSocket socket = (SSLSocket)
+                trust().getSocketFactory().createSocket("localhost", node.base().getPort())) {
+            socket.setSoTimeout(30_000);
+            socket.startHandshake();
+            return ((X509Certificate) socket.getSession().getPeerCertificates()[0]).getSerialNumber();
+        }
+    }
+}
