@@ -518,6 +518,13 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <outputFile>${project.build.directory}/kvorum.jar</outputFile>
               <filters>
+                <filter>
+                  <!-- The same licences come with that for x86_64. -->
+                  <artifact>io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64</artifact>
+                  <includes>
+                    <include>META-INF/native/**</include>
+                  </includes>
+                </filter>
                 <!-- For another processor, but with the same description of itself. -->
                 <filter>
                   <artifact>io.netty:*:jar:linux-aarch_64</artifact>
