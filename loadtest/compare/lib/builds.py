@@ -53,9 +53,11 @@ def one_start(context: Any, kinds: list[Any], number: int) -> dict[str, list[lis
     with context.started_together([kinds[i] for i in order]) as subjects:
         for subject in subjects:
             fill(subject, options.keys, options.value_bytes, 256)
-        favour_compilers(subjects)
+        # In a quick run the compilers never rest, and those of many JVMs would leave no time to requests.
+        if not options.quick:
+            favour_compilers(subjects)
         settle(subjects, options)
-        with on_one_core(subjects):
+        with contextlib.nullcontext() if options.quick else on_one_core(subjects):
             for op in OPS * options.rounds:
                 found = costs(subjects, load_of(options, op, CONNECTIONS), options.seconds)
                 measured[op].append([found[order.index(i)] for i in range(len(kinds))])
@@ -86,6 +88,7 @@ def settle(subjects: list[Any], options: Any) -> None:
         progress(f"compilers take up to {share:.0%}")
         if share < COMPILING:
             return
+    progress("the compilers do not rest yet, so the figures are rough: leave out --quick, or raise --warmup")
 
 
 @contextlib.contextmanager
