@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.access.Caller;
 import io.kvorum.config.RequestLog;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -59,11 +60,9 @@ final class AccessLog {
     }
 
     private String line(Exchange exchange, int status, long nanos) {
-        String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
-                + exchange.requestId() + " from=" + exchange.remote();
-        if (exchange.caller().isAccount()) {
-            line += " by=" + inQuotes(exchange.caller().toString());
-        }
+        Caller caller = exchange.caller();
+String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
+                + exchange.requestId() + " from=" + exchange.remote() + (caller.isAccount() ? " by=" : "") + account(caller);
         if (keys.covers(status) && exchange.pattern().endsWith(ApiRouter.KEY)) {
             line += " key=" + quoted(exchange.rawKey());
         }
@@ -71,7 +70,11 @@ final class AccessLog {
         return problem == null ? line : line + why(problem);
     }
 
-    private static String why(KvorumException problem) {
+    /** The names of accounts are plain; the subject of a JWT may be any text. */
+private static String account(Caller caller) {
+return switch (caller.kind()) { case TOKEN, CERTIFICATE -> caller.name(); case JWT -> inQuotes(caller.toString()); case NOBODY, NODE -> ""; }; }
+
+private static String why(KvorumException problem) {
         String code = " code=" + problem.code().code();
         return problem.code().status() < SERVER_ERROR ? code : code + " detail=\"" + plain(problem.getMessage()) + '"';
     }

@@ -206,7 +206,7 @@ class AccountNodesTest {
                             "refused nobody",
                             "leave token:root");
             assertThat(trail.all() + " " + requests.all() + wrong.body())
-                    .contains("by=\"token:root\"")
+                    .contains(" by=root")
                     .doesNotContain(root.substring(12, 30), "private");
         }
     }
