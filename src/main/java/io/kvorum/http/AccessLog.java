@@ -61,8 +61,9 @@ final class AccessLog {
 
     private String line(Exchange exchange, int status, long nanos) {
         Caller caller = exchange.caller();
-String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
-                + exchange.requestId() + " from=" + exchange.remote() + (caller.isAccount() ? " by=" : "") + account(caller);
+        String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
+                + exchange.requestId() + " from=" + exchange.remote() + (caller.isAccount() ? " by=" : "")
+                + account(caller);
         if (keys.covers(status) && exchange.pattern().endsWith(ApiRouter.KEY)) {
             line += " key=" + quoted(exchange.rawKey());
         }
@@ -71,10 +72,15 @@ String line = exchange.method() + " " + exchange.pattern() + " " + status + " " 
     }
 
     /** The names of accounts are plain; the subject of a JWT may be any text. */
-private static String account(Caller caller) {
-return switch (caller.kind()) { case TOKEN, CERTIFICATE -> caller.name(); case JWT -> inQuotes(caller.toString()); case NOBODY, NODE -> ""; }; }
+    private static String account(Caller caller) {
+        return switch (caller.kind()) {
+            case TOKEN, CERTIFICATE -> caller.name();
+            case JWT -> inQuotes(caller.toString());
+            case NOBODY, NODE -> "";
+        };
+    }
 
-private static String why(KvorumException problem) {
+    private static String why(KvorumException problem) {
         String code = " code=" + problem.code().code();
         return problem.code().status() < SERVER_ERROR ? code : code + " detail=\"" + plain(problem.getMessage()) + '"';
     }

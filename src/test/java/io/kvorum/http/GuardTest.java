@@ -163,19 +163,22 @@ class GuardTest {
         }
     }
 
-    @Test void each_request_of_a_connection_is_judged_by_its_own_token() {
-TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
-String good = accounts.bearer("good", "monitor");
-String other = accounts.bearer("other", "read:");
-try (ApiFixture api = ApiFixture.serving(accounts.setting()); RawHttp http = api.connect()) {
-List<String> headers = List.of(good, good, good.replaceFirst(".$", "!"), good.substring(0, 20), "Basic YTpi", other, good);
-headers.forEach(header -> http.write(RawHttp.request("GET", "/metrics", null, "Authorization", header)));
+    @Test
+    void each_request_of_a_connection_is_judged_by_its_own_token() {
+        TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
+        String good = accounts.bearer("good", "monitor");
+        String other = accounts.bearer("other", "read:");
+        try (ApiFixture api = ApiFixture.serving(accounts.setting());
+                RawHttp http = api.connect()) {
+            List<String> headers =
+                    List.of(good, good, good.replaceFirst(".$", "!"), good.substring(0, 20), "Basic YTpi", other, good);
+            headers.forEach(header -> http.write(RawHttp.request("GET", "/metrics", null, "Authorization", header)));
 
-assertThat(headers).map(header -> http.read().status()).containsExactly(200, 200, 401, 401, 401, 403, 200);
-}
-}
+            assertThat(headers).map(header -> http.read().status()).containsExactly(200, 200, 401, 401, 401, 403, 200);
+        }
+    }
 
-@Test
+    @Test
     void a_source_that_keeps_failing_is_told_so_and_good_tokens_still_get_in() {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         String good = accounts.bearer("good", "monitor");

@@ -1,9 +1,9 @@
 package io.kvorum.http.guard;
 
-import io.kvorum.access.Accounts;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
 import io.kvorum.access.Tokens;
@@ -18,34 +18,42 @@ final class Logins {
 
     private static final int REMEMBERED = 1_024;
 
-private final AccessControl control;
+    private final AccessControl control;
     private final Clock clock;
     private final MessageDigest digest = Tokens.newDigest();
 
     /**
- * The last good token of each connection, at a place that others may share. A connection mostly sends the same one again, and to hash
- * it would take a fiftieth of a read's time.
- */
-private final Login[] lastLogins = new Login[REMEMBERED];
+     * The last good token of each connection, at a place that others may share. A connection mostly sends the same one again, and to hash
+     * it would take a fiftieth of a read's time.
+     */
+    private final Login[] lastLogins = new Login[REMEMBERED];
 
-/** No record, which would print the token. */
-private static final class Login {
-private final String header;
-private final Accounts among;
-private final Account account;
+    /** No record, which would print the token. */
+    private static final class Login {
+        private final String header;
+        private final Accounts among;
+        private final Account account;
 
-Login(String header, Accounts among, Account account) { this.header = header; this.among = among; this.account = account; }
+        Login(String header, Accounts among, Account account) {
+            this.header = header;
+            this.among = among;
+            this.account = account;
+        }
 
-/** In constant time: the other may be a stranger's guess. */
-boolean hasHeader(String other) {
-if (other.length() != header.length()) { return false; }
-int differences = 0;
-for (int i = 0; i < other.length(); i++) { differences |= header.charAt(i) ^ other.charAt(i); }
-return differences == 0;
-}
-}
+        /** In constant time: the other may be a stranger's guess. */
+        boolean hasHeader(String other) {
+            if (other.length() != header.length()) {
+                return false;
+            }
+            int differences = 0;
+            for (int i = 0; i < other.length(); i++) {
+                differences |= header.charAt(i) ^ other.charAt(i);
+            }
+            return differences == 0;
+        }
+    }
 
-Logins(AccessControl control, Clock clock) {
+    Logins(AccessControl control, Clock clock) {
         this.control = control;
         this.clock = clock;
     }
@@ -59,23 +67,27 @@ Logins(AccessControl control, Clock clock) {
     Caller caller(HttpServerRequest request, Certified certified, Need need) {
         String header = request.headers().get(HttpHeaders.AUTHORIZATION);
         Login last = header == null ? null : lastLogins[place(request)];
-if (last != null && last.among == control.accounts() && last.hasHeader(header)) { return valid(last.account, Caller.Kind.TOKEN, need); }
-if (header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+        if (last != null && last.among == control.accounts() && last.hasHeader(header)) {
+            return valid(last.account, Caller.Kind.TOKEN, need);
+        }
+        if (header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             return ofToken(request, header, need);
         }
         Account account = certified == null ? null : control.accounts().ofCertificate(certified.commonName());
         return account == null ? null : valid(account, Caller.Kind.CERTIFICATE, need);
     }
 
-    private static int place(HttpServerRequest request) { return System.identityHashCode(request.connection()) & (REMEMBERED - 1); }
+    private static int place(HttpServerRequest request) {
+        return System.identityHashCode(request.connection()) & (REMEMBERED - 1);
+    }
 
-private Caller ofToken(HttpServerRequest request, String header, Need need) {
-String token = header.substring(BEARER.length()).strip();
+    private Caller ofToken(HttpServerRequest request, String header, Need need) {
+        String token = header.substring(BEARER.length()).strip();
         byte[] sha256 = digest.digest(token.getBytes(ISO_8859_1));
         Accounts accounts = control.accounts();
-Account account = accounts.ofToken(sha256);
-if (account != null) {
-lastLogins[place(request)] = new Login(header, accounts, account);
+        Account account = accounts.ofToken(sha256);
+        if (account != null) {
+            lastLogins[place(request)] = new Login(header, accounts, account);
             return valid(account, Caller.Kind.TOKEN, need);
         }
         if (control.jwts() != null && token.indexOf('.') >= 0) {
