@@ -71,7 +71,7 @@ final class Jwts {
      * Whom a token stands for.
      *
      * @param address from which it came
-     * @throws KvorumException UNAUTHENTICATED or TOO_MANY_FAILED_LOGINS
+     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED or TOO_MANY_FAILED_LOGINS
      */
     synchronized Caller caller(String token, byte[] sha256, String address, Need need) {
         Verdict verdict =

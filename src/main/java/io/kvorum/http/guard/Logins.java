@@ -62,7 +62,7 @@ final class Logins {
      * The account; null when the request names none.
      *
      * @param certified null without a certificate
-     * @throws KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
+     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
      */
     Caller caller(HttpServerRequest request, Certified certified, Need need) {
         String header = request.headers().get(HttpHeaders.AUTHORIZATION);

@@ -21,7 +21,7 @@ final class Members {
         this.handovers = handovers;
     }
 
-    /** Throws {@link KvorumException} FORBIDDEN unless the node may make this request. */
+    /** Throws {@link io.kvorum.failure.KvorumException} FORBIDDEN unless the node may make this request. */
     void require(Caller node, Need need, HttpServerRequest request) {
         String id = node.name();
         String named = request.getHeader(InternalHeaders.NODE);

@@ -40,7 +40,7 @@ public final class Signatures {
     /**
      * The signature of a request; null when it has none.
      *
-     * @throws KvorumException UNAUTHENTICATED when it is wrong, old or used up
+     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED when it is wrong, old or used up
      */
     SignedCall verify(HttpServerRequest request) {
         String header = request.getHeader(InternalHeaders.SIGNATURE);
@@ -70,7 +70,7 @@ public final class Signatures {
         return call;
     }
 
-    /** The body, if it is the one that was signed; else throws {@link KvorumException} UNAUTHENTICATED. */
+    /** The body, if it is the one that was signed; else throws UNAUTHENTICATED. */
     public static byte[] signedBody(SignedCall call, byte[] body) {
         if (!call.hasBody(body)) {
             throw Need.MEMBER.unauthenticated("Its body is not the one that was signed");
