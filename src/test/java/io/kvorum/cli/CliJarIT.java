@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class CliJarIT {
 
     /** Neither quotes nor options of {@code xargs} and {@code read} are needed, and nothing is run or expanded. */
     @Test
+    @Tag("long")
     void keys_with_any_characters_go_through_a_shell_and_back() throws Exception {
         List<String> odd = List.of("-n  $(touch oops)", "line\nend *", "\"'\\ \u001b]0;title\u0007");
         odd.forEach(key -> node.store(key, "value of " + key.codePointAt(0)));

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -255,7 +256,7 @@ class ConfigFuzzTest {
             if (said.isNumber() && found.isNumber()) {
                 return said.decimalValue().compareTo(found.decimalValue()) == 0;
             }
-            if (said.isArray() && found.isArray() && said.size() == found.size()) {
+            if (said.isArray() && found.path(0).isObject() && said.size() == found.size()) {
                 for (int i = 0; i < said.size(); i++) {
                     if (!said.get(i).get("id").equals(found.get(i).get("id"))
                             || !same(said.get(i).get("address"), found.get(i).get("address"))) {
@@ -378,6 +379,15 @@ class ConfigFuzzTest {
             } else if (found instanceof Number number) {
                 same = said.matches("-?[0-9]+")
                         && new java.math.BigInteger(said).longValueExact() == number.longValue();
+            } else if (found instanceof Boolean flag) {
+                same = said.equalsIgnoreCase(flag.toString());
+            } else if (found instanceof io.vertx.core.json.JsonArray texts
+                    && !field.name().equals("peers")) {
+                same = texts.getList()
+                        .equals(Stream.of(said.split(",", -1))
+                                .map(String::strip)
+                                .filter(text -> !text.isEmpty())
+                                .toList());
             } else if (found instanceof io.vertx.core.json.JsonArray peers) {
                 String[] entries = said.isBlank() ? new String[0] : said.split(",", -1);
                 same = peers.size() == entries.length;

@@ -70,8 +70,13 @@ class ListRoutesTest {
                             + "\",\"bytes\":5,\"value\":\"value\"}],\"next\":\"k1\"}"));
             ListRequest asked = api.lastAsked(ListKeys.class).request();
             assertThat(asked.prefix()).isEqualTo("\u00e9");
-            await().until(() -> log.all().size() == 1);
-            assertThat(log.all().get(0)).contains("GET /kv 200 ");
+            // The line of the test before may come only now.
+            String id = "id=" + answer.header("X-Request-Id") + " ";
+            await().untilAsserted(() -> assertThat(log.all())
+                    .filteredOn(line -> line.contains(id))
+                    .singleElement()
+                    .asString()
+                    .contains("GET /kv 200 "));
         }
         assertThat(api.meters.scrape()).contains("route=\"/kv\"");
         assertThat(api.send("HEAD", path).status()).isEqualTo(200);

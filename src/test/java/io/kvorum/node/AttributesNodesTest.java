@@ -17,6 +17,7 @@ import io.kvorum.version.Versioned;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Attributes that no node knows travel with their records, on each way that a record may take. */
@@ -56,6 +57,7 @@ class AttributesNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void a_comparison_finds_replicas_that_differ_in_an_attribute_of_the_key_alone() {
         nodes.with("limits.hintRecords=0").start(3);
         Record record = attributed("k");
@@ -87,6 +89,7 @@ class AttributesNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_that_joins_receives_them_with_its_key_ranges() {
         nodes.start(3);
         List<Record> records =

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RangeTransferNodesTest extends NodesTest {
@@ -43,6 +44,7 @@ class RangeTransferNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void nothing_is_ever_not_found_while_a_node_joins_and_afterwards_each_holds_what_it_owns() {
         start(3);
         CompletableFuture<Map<Integer, Integer>> statuses = readAll("node1", "node2", "node3");

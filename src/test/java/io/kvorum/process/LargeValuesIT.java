@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class LargeValuesIT {
     private Path directory;
 
     @Test
+    @Tag("long")
     void reads_that_there_is_no_memory_for_wait_or_are_refused_and_the_node_lives_on() {
         List<LocalNode> nodes = LocalNode.three(directory);
         try {

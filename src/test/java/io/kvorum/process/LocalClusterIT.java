@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class LocalClusterIT {
     }
 
     @Test
+    @Tag("long")
     void one_node_is_stopped_and_killed_and_started_while_the_others_go_on() throws Exception {
         succeeds("start");
         String pid = Files.readString(directory.resolve("node3.pid")).strip();
