@@ -232,7 +232,7 @@ class SecuredCommandsTest extends CliTest {
     @Test
     @Tag("long")
     void the_command_under_a_lock_does_not_get_the_token() throws Exception {
-        List<String> words = new ArrayList<>(Java.shortLived());
+        List<String> words = new ArrayList<>(Java.shortLived("--enable-native-access=ALL-UNNAMED"));
         words.addAll(List.of(
                 "-cp",
                 System.getProperty("java.class.path"),
