@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +139,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_that_dies_during_an_import_and_during_an_export_costs_nothing() throws Exception {
         nodes.with("quorum.n=3", "quorum.w=2", "quorum.r=2").start(3);
         PipedOutputStream feed = new PipedOutputStream();

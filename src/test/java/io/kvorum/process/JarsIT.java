@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class JarsIT {
     }
 
     @Test
+    @Tag("long")
     void no_java_on_this_machine_warns_of_anything_when_a_node_starts() throws IOException, InterruptedException {
         for (Path home : homes()) {
             List<String> command =

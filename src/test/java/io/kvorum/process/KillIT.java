@@ -8,6 +8,7 @@ import io.kvorum.testing.Writers;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class KillIT {
     }
 
     @Test
+    @Tag("long")
     void three_nodes_killed_at_once_have_every_acknowledged_write() {
         nodes = LocalNode.three(directory);
         kill_under_load_and_verify(1);

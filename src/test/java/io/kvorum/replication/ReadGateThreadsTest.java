@@ -6,6 +6,7 @@ import io.kvorum.testing.Interleavings;
 import io.kvorum.testing.Threads;
 import java.util.List;
 import org.jetbrains.lincheck.datastructures.Operation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator's loop moves the read gate while the HTTP server's asks. */
@@ -13,6 +14,7 @@ class ReadGateThreadsTest {
     private static final String COORDINATOR = "the coordinator's loop";
 
     @Test
+    @Tag("long")
     void the_gate_is_never_seen_open_while_it_closes_for_another_reason() {
         Interleavings.check(Operations.class);
     }
