@@ -49,7 +49,9 @@ final class QueryParameters {
         return new QueryParameters(values);
     }
 
-    private static String decode(String raw) {
+    /** Libraries that make queries write a space as a plus. */
+    private static String decode(String sent) {
+        String raw = sent.replace("+", "%20");
         try {
             return PercentEncoding.decode(raw);
         } catch (IllegalArgumentException e) {

@@ -172,7 +172,7 @@ class UriFuzzTest {
 
         private static Query query(String raw) {
             Map<String, String> values = new HashMap<>();
-            for (String parameter : raw.split("&", -1)) {
+            for (String parameter : raw.replace("+", "%20").split("&", -1)) {
                 String[] parts = parameter.split("=", 2);
                 String name = SlowUri.decode(parts[0]);
                 // A flag is set by its name alone.

@@ -51,6 +51,12 @@ class RequestParsersTest {
                 .isEqualTo("2");
     }
 
+    @Test
+    void a_plus_in_a_query_is_a_space() {
+        assertThat(QueryParameters.parse("after=a+b%2Bc", List.of("after")).said(RequestFields.AFTER))
+                .isEqualTo("a b+c");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"x=1", "w=1&w=1", "w=1&", "&", "W=1", "w=%zz", "%=1", "w=1&%77=2", "=1", "w=\u00e9"})
     void unknown_repeated_and_malformed_parameters_are_refused(String query) {
