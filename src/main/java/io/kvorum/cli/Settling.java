@@ -5,12 +5,15 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** How far the members are with a change of their list, by what each of them says of itself. */
 final class Settling {
     private final SortedMap<String, Stage> behind = new TreeMap<>();
+    private final SortedSet<String> hindrances = new TreeSet<>();
     private final Map<String, JsonObject> healths;
 
     private enum Stage {
@@ -73,9 +76,11 @@ final class Settling {
     Settling withVoters(JsonObject status) {
         for (Object entry : status.getJsonArray("nodes", new JsonArray())) {
             JsonObject node = (JsonObject) entry;
-            if (VotingStatus.CHANGING.equals(
-                    node.getJsonObject("voting", new JsonObject()).getString("state"))) {
+            JsonObject voting = node.getJsonObject("voting", new JsonObject());
+            if (VotingStatus.CHANGING.equals(voting.getString("state"))) {
                 behind.putIfAbsent(node.getString("id"), Stage.ELECTING);
+            } else if (VotingStatus.WAITING.equals(voting.getString("state"))) {
+                hindrances.add(voting.getString("detail"));
             }
         }
         return this;
@@ -84,6 +89,18 @@ final class Settling {
     /** Whether every member holds all its keys by the list. */
     boolean isDone() {
         return behind.isEmpty();
+    }
+
+    /**
+     * What to say once it is done. While the voters cannot follow, a node that left may still be one of them.
+     *
+     * @param safe what may be done if they have followed
+     */
+    String conclusion(String safe) {
+        return hindrances.isEmpty()
+                ? "every member holds its keys; " + safe
+                : "every member holds its keys, but conditional writes wait. If you use them, keep all nodes running,"
+                        + " also those that left. " + String.join(" ", hindrances);
     }
 
     boolean isSilent(String id) {

@@ -85,7 +85,7 @@ final class WaitOption {
             while (true) {
                 Settling now = session.await(members.look());
                 if (now.isDone()) {
-                    tell(console, "every member holds its keys; " + safe);
+                    tell(console, now.conclusion(safe));
                     return;
                 }
                 members.requireAccess(now);

@@ -59,18 +59,29 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
-    void a_leave_waits_for_a_voter_list_that_changes_but_not_for_one_that_needs_an_operator() {
+    void a_leave_waits_for_a_voter_list_that_changes() {
         other.route("GET /health", 200, health("node4", 4, false));
-        node.routeInTurn("GET /cluster/status", voting("changing"), voting("waiting"));
+        node.routeInTurn("GET /cluster/status", voting("changing", "It is elected."), voting("ready", null));
         assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
                 .containsExactly(
                         "kvorum: waiting: node4 follows with its voter list",
                         "kvorum: every member holds its keys; node5 may be stopped");
     }
 
-    private static JsonObject voting(String state) {
-        return JsonObject.of(
-                "nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", JsonObject.of("state", state))));
+    @Test
+    void a_node_that_left_is_to_be_kept_while_the_voters_cannot_follow() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        node.route("GET /cluster/status", 200, voting("waiting", "Add a node."));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait");
+
+        assertThat(left.exit()).isZero();
+        assertThat(left.err()).contains("keep all nodes running", "Add a node.").doesNotContain("may be stopped");
+    }
+
+    private static JsonObject voting(String state, String detail) {
+        JsonObject voting = JsonObject.of("state", state, "detail", detail);
+        return JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", voting)));
     }
 
     @Test
