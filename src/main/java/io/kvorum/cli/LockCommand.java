@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.client.ConflictException;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnavailableException;
@@ -184,6 +185,9 @@ final class LockCommand extends ClientCommand {
                     console().tell("Waiting: " + e.getMessage());
                 }
                 step = left.compareTo(STEP) < 0 ? left : STEP;
+            } catch (ConflictException e) {
+                // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
+                throw new CliException(Exit.ERROR, Failures.name(e), e.detail());
             }
         }
     }

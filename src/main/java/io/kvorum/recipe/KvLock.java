@@ -39,7 +39,10 @@ public final class KvLock implements Lock {
         return !released && lease.isHeld();
     }
 
-    /** Completes with the reason when the lock is lost. It never completes for a lock that was released before. */
+    /**
+     * Completes with the reason when the lock is lost. It never completes for a lock that was released before, nor once its Vert.x or
+     * connection is closed.
+     */
     public Future<String> lost() {
         return confinement.run(lease::lost);
     }

@@ -131,7 +131,7 @@ public final class LevelWatch implements Membership.Listener {
                         + (reasons.isEmpty()
                                 ? " and about to rise: try again"
                                 : ": " + String.join(", ", reasons)
-                                        + ". Upgrade these members, or let go what holds them"),
+                                        + ". Start or upgrade these members, or let go what holds them"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.PutOptions;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.LockOptions;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands under the lock write to files, because their streams are those of this process. */
@@ -141,6 +143,13 @@ class LockCommandTest extends CliTest {
     @Test
     void it_does_not_wait_for_a_node_that_was_never_there() {
         lock("g --server 127.0.0.1:" + FreePorts.some(1).get(0) + " --", "true").failed(5, "unavailable");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NEEDS_LWW", "LEVEL_NOT_REACHED"})
+    void a_cluster_that_cannot_lock_is_not_taken_for_another_holder(FailureCode why) {
+        node.failWith(why);
+        lock("i --server " + node.endpoint() + " --", "true").failed(1, why.code());
     }
 
     @ParameterizedTest
