@@ -3,13 +3,16 @@ package io.kvorum.cli;
 import io.kvorum.cli.transfer.Cluster;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.RawClient;
+import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The cluster of one command that moves many keys. Its connections end with the session. */
 final class ClusterCalls implements Cluster {
@@ -46,8 +49,26 @@ final class ClusterCalls implements Cluster {
 
     @Override
     public Supplier<List<String>> batch(List<String> puts) {
-        Future<List<String>> outcomes = raw.batch(puts);
+        Future<List<String>> outcomes = inFittingParts(puts);
         return () -> session.await(outcomes);
+    }
+
+    private Future<List<String>> inFittingParts(List<String> puts) {
+        int half = puts.size() / 2;
+        return raw.batch(puts).recover(failure -> {
+            if (half == 0 || !isTooLarge(failure)) {
+                return Future.failedFuture(failure);
+            }
+            return inFittingParts(puts.subList(0, half))
+                    .compose(first -> inFittingParts(puts.subList(half, puts.size()))
+                            .map(second -> Stream.concat(first.stream(), second.stream())
+                                    .toList()));
+        });
+    }
+
+    private static boolean isTooLarge(Throwable failure) {
+        return failure instanceof KvClientException refusal
+                && refusal.codeText().equals(FailureCode.TOO_LARGE.code());
     }
 
     @Override
@@ -60,7 +81,7 @@ final class ClusterCalls implements Cluster {
         return client.count(prefix);
     }
 
-    KeyPage firstKey() {
-        return session.await(client.list(ListOptions.DEFAULT.limit(1)));
+    KeyPage firstKey(String prefix) {
+        return session.await(client.list(ListOptions.DEFAULT.prefix(prefix).limit(1)));
     }
 }

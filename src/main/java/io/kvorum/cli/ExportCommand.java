@@ -2,7 +2,10 @@ package io.kvorum.cli;
 
 import io.kvorum.cli.transfer.ExportRun;
 import io.kvorum.cli.transfer.LineSink;
+import io.kvorum.cli.transfer.ReplacingSink;
 import io.kvorum.cli.transfer.ResumePoint;
+import io.kvorum.cli.transfer.Sink;
+import io.kvorum.json.Utf8;
 import io.vertx.core.Future;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -55,30 +58,44 @@ final class ExportCommand extends ClientCommand {
             if (toFile) {
                 toFile(cluster);
             } else {
-                export(cluster, null, new BufferedOutputStream(console().out(), 1 << 16));
+                export(cluster, null, lines(console().out()));
             }
         }));
     }
 
     private void toFile(ClusterCalls cluster) throws IOException {
         Path path = TypedPath.of(file);
-        ResumePoint begin = resume && Files.exists(path) ? ResumePoint.find(path) : new ResumePoint(0, null);
+        ResumePoint begin = resume && Files.exists(path) ? ResumePoint.find(path) : ResumePoint.BEGINNING;
         if (begin.lastKey() != null && !begin.lastKey().startsWith(prefix)) {
             throw usage(file + " holds keys that do not begin with \"" + prefix
                     + "\": name the prefix that it was begun with");
         }
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            Sink lines = lines(Channels.newOutputStream(channel));
             // Pipes and devices have no length.
-            if (Files.isRegularFile(path)) {
-                channel.truncate(begin.length()).position(begin.length());
+            Sink sink = Files.isRegularFile(path) ? new ReplacingSink(channel, begin.length(), lines) : lines;
+            long keys = export(cluster, begin.lastKey(), sink);
+            if (begin.firstKey() != null) {
+                warnOfEarlierKeys(cluster, begin.firstKey());
             }
-            long keys = export(
-                    cluster, begin.lastKey(), new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16));
             console().println("exported " + Writing.keys(keys));
         }
     }
 
-    private long export(ClusterCalls cluster, String after, OutputStream out) throws IOException {
+    /** No error, for such keys may have been written since the export began. */
+    private void warnOfEarlierKeys(ClusterCalls cluster, String first) {
+        if (cluster.firstKey(prefix).entries().stream().anyMatch(entry -> Utf8.compare(entry.key(), first) < 0)) {
+            console()
+                    .tell("warning: " + file + " lacks keys that come before its first. If it was begun with another"
+                            + " --prefix, export again without --resume");
+        }
+    }
+
+    private static Sink lines(OutputStream out) {
+        return new LineSink(new BufferedOutputStream(out, 1 << 16));
+    }
+
+    private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
         cluster.whenPartial(() -> console().tell("warning: only the keys that this account may read are exported"));
         // How many came before, a resumed export does not know.
         Future<Long> total =
@@ -88,15 +105,15 @@ final class ExportCommand extends ClientCommand {
                 : "The same command with --resume goes on";
         try (Progress progress = new Progress(
                 console(), keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN, goOn)) {
-            long keys = run(new ExportRun(cluster, progress), progress, after, out);
+            long keys = run(new ExportRun(cluster, progress), progress, after, sink);
             progress.done();
             return keys;
         }
     }
 
-    private long run(ExportRun run, Progress progress, String after, OutputStream out) throws IOException {
+    private long run(ExportRun run, Progress progress, String after, Sink sink) throws IOException {
         try {
-            return run.run(prefix, after, new LineSink(out));
+            return run.run(prefix, after, sink);
         } catch (ReaderGoneException e) {
             progress.done();
             throw new UncheckedIOException(e);

@@ -38,7 +38,7 @@ final class RestoreCommand extends ClientCommand {
         askOften(cluster -> FileFailures.named("Restoring", Input.name(file), () -> {
             verify();
             if (!overwrite) {
-                requireEmpty(cluster.firstKey());
+                requireEmpty(cluster.firstKey(""));
             }
             restore(cluster);
         }));

@@ -1,14 +1,18 @@
 package io.kvorum.client;
 
+import io.kvorum.json.ArrayItems;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The routes beside the keys, over HTTP: membership, the ring, health, metrics. Answers are the JSON of the API as it
@@ -117,22 +121,38 @@ public final class RawClient {
     /**
      * Several reads, writes and deletes at once.
      *
-     * @param lines an object for each, as {@code POST /kv} takes it
-     * @return a line for the outcome of each, in the same order
+     * @param items an object for each, as {@code POST /kv} takes it. If one has line ends, all go as an array, whose length is limited
+     * @return the outcome of each, in the same order
      */
-    public Future<List<String>> batch(List<String> lines) {
-        Map<String, String> headers = Map.of("Accept", NDJSON, "Content-Type", NDJSON);
-        Buffer body = Buffer.buffer(String.join("\n", lines));
+    public Future<List<String>> batch(List<String> items) {
+        return items.stream().anyMatch(item -> item.contains("\n"))
+                ? batch("application/json", "[" + String.join(",", items) + "]", RawClient::elements)
+                : batch(
+                        NDJSON,
+                        String.join("\n", items),
+                        lines -> List.of(lines.toString().split("\n")));
+    }
+
+    private Future<List<String>> batch(String type, String body, Function<Buffer, List<String>> outcomes) {
         return transport.send(
                 new HttpCall<>(
                         HttpMethod.POST,
                         "/kv",
                         Map.of(),
-                        headers,
-                        body,
+                        Map.of("Accept", type, "Content-Type", type),
+                        Buffer.buffer(body),
                         true,
-                        ok(true, answer -> List.of(answer.body().toString().split("\n")))),
+                        ok(true, answer -> outcomes.apply(answer.body()))),
                 null);
+    }
+
+    private static List<String> elements(Buffer array) {
+        ArrayItems items = new ArrayItems("The answer", array.getBytes());
+        items.check(Integer.MAX_VALUE);
+        return Stream.generate(items::take)
+                .takeWhile(Objects::nonNull)
+                .map(item -> new String(item, StandardCharsets.UTF_8))
+                .toList();
     }
 
     /** {@code {"status","id","cluster","epoch","keys","uptimeMs","version","ready",...}}. */

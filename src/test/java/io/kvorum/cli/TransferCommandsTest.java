@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest.Outcome;
+import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -194,6 +195,14 @@ class TransferCommandsTest {
         assertThat(part).hasContent(text);
         kvorum("export", file("notes", "notes\n").toString(), "--resume").failed(1, "error");
         kvorum("export", "--resume").failed(2, "usage");
+
+        String nobody = "127.0.0.1:" + FreePorts.some(1).get(0);
+        kvorum("export", whole.toString(), "--server", nobody).failed(5, "unavailable");
+        assertThat(whole).as("after an export that could not begin").hasContent(text);
+        kvorum("export", whole.toString(), "--prefix", "none").succeeded();
+        assertThat(whole).isEmptyFile();
+        kvorum("export", part.toString(), "--prefix", "k0001").succeeded();
+        assertThat(kvorum("export", part.toString(), "--resume").err()).contains("lacks keys");
     }
 
     @Test
@@ -236,6 +245,47 @@ class TransferCommandsTest {
         deleteAll();
         kvorum("restore", backup.toString()).succeeded();
         assertThat(exported()).isEqualTo(before);
+    }
+
+    @Test
+    void documents_keep_their_line_ends_however_little_a_batch_may_hold() throws IOException {
+        nodes.with("conflicts=siblings", "limits.valueBytes=1024", "limits.batchBytes=32768")
+                .start(3);
+        String document = "{\r\n  \"a\": \"" + "x".repeat(900) + "\"\n}";
+        for (int i = 0; i < 50; i++) {
+            kvorum("put", "k" + i, "--json", document).succeeded();
+        }
+        kvorum("put", "k0", "--json", "[\n]").succeeded();
+        List<JsonObject> before = exported();
+        Path backup = directory.resolve("backup");
+        kvorum("backup", backup.toString()).succeeded();
+
+        kvorum("delete", "--all", "--yes").succeeded();
+        kvorum("restore", backup.toString()).succeeded();
+
+        assertThat(kvorum("get", "k49", "-o", "raw").succeeded().out()).isEqualTo(document);
+        assertThat(exported()).isEqualTo(before);
+    }
+
+    @Test
+    @Tag("long")
+    void documents_go_in_and_out_while_members_join_and_leave() throws Exception {
+        nodes.start(4);
+        String documents = lines(0, 1500).replaceAll("\"value\":\"(\\d+)\"", "\"value\":{\"n\":$1}");
+        Path keys = file("keys", documents);
+        CompletableFuture<Void> changed = CompletableFuture.runAsync(() -> {
+            nodes.join("node5", "node2");
+            assertThat(kvorum("cluster", "leave", "node4", "--wait").exit()).isZero();
+        });
+        do {
+            kvorum("import", keys.toString()).succeeded();
+            assertThat(exported()).isEqualTo(parsed(documents));
+            assertThat(kvorum("backup", directory.resolve("backup").toString()).out())
+                    .isEqualTo("backed up 1500 keys\n");
+        } while (!changed.isDone());
+        changed.get();
+        nodes.stop("node4");
+        assertThat(exported()).isEqualTo(parsed(documents));
     }
 
     @Test

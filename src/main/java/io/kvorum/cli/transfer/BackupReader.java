@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Reads a {@linkplain BackupForm backup}, and finds out on the way whether it is whole and unchanged. */
@@ -17,7 +18,7 @@ public final class BackupReader implements Items {
     /** @throws DamagedException when it is no backup, or one that this version cannot read */
     public BackupReader(InputStream in) throws IOException {
         lines = new Lines(TextSource.utf8(in, null));
-        byte[] first = lines.next();
+        byte[] first = read();
         String begins = "{\"" + BackupForm.MARK + "\":";
         String text = first == null ? "" : new String(first, StandardCharsets.UTF_8);
         if (!text.startsWith(begins)) {
@@ -54,7 +55,7 @@ public final class BackupReader implements Items {
         if (ended) {
             return null;
         }
-        byte[] line = lines.next();
+        byte[] line = read();
         if (line == null) {
             throw new DamagedException("it ends after " + keys + " keys and lacks the rest");
         }
@@ -73,6 +74,13 @@ public final class BackupReader implements Items {
             throw new DamagedException("something was written behind its end");
         }
         return null;
+    }
+
+    /** On its way through Windows a backup may have got other line ends. */
+    private byte[] read() throws IOException {
+        byte[] line = lines.next();
+        boolean hasReturn = line != null && line.length > 0 && line[line.length - 1] == '\r';
+        return hasReturn ? Arrays.copyOf(line, line.length - 1) : line;
     }
 
     private void check(byte[] line) throws IOException {

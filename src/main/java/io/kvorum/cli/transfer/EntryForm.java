@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /**
  * A key with its value as the API shows it, in a list or alone: that is what a line of an export holds. A misspelt member must
@@ -21,7 +22,38 @@ final class EntryForm {
     private static final String SIBLINGS = "siblings";
     private static final String TOMBSTONE = "tombstone";
 
+    /** Beside a document with line ends between its parts, which a line cannot hold: its exact text. */
+    private static final String SPELLING = "spelling";
+
     private EntryForm() {}
+
+    static boolean isMember(String name) {
+        return WRITTEN.contains(name) || TOLD.contains(name) || name.equals(SIBLINGS) || name.equals(SPELLING);
+    }
+
+    /** An entry of a list, or one of its siblings, without line ends. */
+    static String onOneLine(String entry) throws NotReadable {
+        if (flat(entry).equals(entry)) {
+            return entry;
+        }
+        Map<String, String> members = RawJson.members(entry);
+        if (members.containsKey(SIBLINGS)) {
+            StringJoiner siblings = new StringJoiner(",", "[", "]");
+            for (String sibling : RawJson.elements(members.get(SIBLINGS))) {
+                siblings.add(onOneLine(sibling));
+            }
+            members.put(SIBLINGS, siblings.toString());
+        } else if (members.containsKey("value")) {
+            members.put(SPELLING, RawJson.string(members.get("value")));
+        }
+        StringJoiner line = new StringJoiner(",", "{", "}");
+        members.forEach((name, json) -> line.add(RawJson.string(name) + ":" + flat(json)));
+        return line.toString();
+    }
+
+    private static String flat(String json) {
+        return json.replace('\n', ' ').replace('\r', ' ');
+    }
 
     static Item read(long line, String json) {
         try {
@@ -66,14 +98,18 @@ final class EntryForm {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
             throw new NotReadable("it has neither \"value\" nor \"valueBase64\"");
         }
+        String spelling = RawJson.text(members.get(SPELLING));
+        // Somebody may have edited the value since.
+        boolean isSpelt = spelling != null && flat(spelling).equals(members.get("value"));
         StringBuilder put = new StringBuilder("{\"key\":").append(key);
         for (Map.Entry<String, String> member : members.entrySet()) {
             String name = member.getKey();
             if (WRITTEN.contains(name)) {
                 if (!name.equals("key")) {
-                    put.append(",\"").append(name).append("\":").append(member.getValue());
+                    String json = isSpelt && name.equals("value") ? spelling : member.getValue();
+                    put.append(",\"").append(name).append("\":").append(json);
                 }
-            } else if (!TOLD.contains(name)) {
+            } else if (!TOLD.contains(name) && !name.equals(SPELLING)) {
                 throw new NotReadable("it has the unknown member \"" + name + "\"");
             }
         }

@@ -2,6 +2,7 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,8 +35,8 @@ public final class ExportRun {
             patience.moved();
             last = RawJson.text(answer.get("next"));
             page = last == null ? null : cluster.page(prefix, last);
-            for (String entry : elements(answer)) {
-                sink.entry(onOneLine(entry));
+            for (String line : lines(answer)) {
+                sink.entry(line);
                 keys++;
             }
             report.moved(keys);
@@ -52,16 +53,15 @@ public final class ExportRun {
         }
     }
 
-    private static List<String> elements(Map<String, String> page) throws IOException {
+    private static List<String> lines(Map<String, String> page) throws IOException {
         try {
-            return RawJson.elements(page.getOrDefault("keys", ""));
+            List<String> lines = new ArrayList<>();
+            for (String entry : RawJson.elements(page.getOrDefault("keys", ""))) {
+                lines.add(EntryForm.onOneLine(entry));
+            }
+            return lines;
         } catch (NotReadable e) {
             throw new IOException("The node's list cannot be read: " + e.getMessage(), e);
         }
-    }
-
-    /** A document may be stored with line ends between its parts, where any white space means the same. */
-    private static String onOneLine(String entry) {
-        return entry.replace('\n', ' ').replace('\r', ' ');
     }
 }

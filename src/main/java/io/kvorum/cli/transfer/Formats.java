@@ -59,14 +59,12 @@ public final class Formats {
         if (beginning.names.contains(BackupForm.MARK)) {
             throw new IOException("it is a backup: kvorum restore takes it");
         }
-        if (beginning.names.contains("header") && ETCD.containsAll(beginning.names)) {
+        if (beginning.names.contains("header")
+                && ETCD.containsAll(beginning.names)
+                && (beginning.names.contains("kvs") || start.contains("\"cluster_id\""))) {
             return new TreeItems(source, Shape.ETCD);
         }
-        boolean records = beginning.array
-                || beginning.more
-                || (beginning.names.contains("key")
-                        && (!beginning.complete || beginning.names.stream().anyMatch(VALUES::contains)));
-        if (!records) {
+        if (!beginning.array && !beginning.more && !beginning.isRecord()) {
             return new TreeItems(source, Shape.MAP);
         }
         return beginning.oneLine ? new LineItems(new Lines(source)) : new TreeItems(source, Shape.RECORDS);
@@ -81,8 +79,20 @@ public final class Formats {
      * @param more whether something follows it
      */
     private record Beginning(boolean array, Set<String> names, boolean complete, boolean oneLine, boolean more) {
+        private static final int MOST_UNKNOWN = 16;
+
         /** At the beginning of a line. */
         private static final Pattern SECOND_OBJECT = Pattern.compile("\n\\{");
+
+        /** A dictionary may have the words "key" and "value". In doubt it is a record, whose unknown members are refused and not lost. */
+        boolean isRecord() {
+            long unknown =
+                    names.stream().filter(name -> !EntryForm.isMember(name)).count();
+            return names.contains("key")
+                    && (names.stream().anyMatch(VALUES::contains)
+                            ? unknown <= MOST_UNKNOWN
+                            : !complete && unknown == 0);
+        }
 
         static Beginning of(String start) throws IOException {
             Set<String> names = new HashSet<>();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Takes JSON apart and leaves the parts as they were written: a number keeps its digits, an object its order. */
 final class RawJson {
@@ -24,6 +25,8 @@ final class RawJson {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
+
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private RawJson() {}
 
@@ -105,9 +108,25 @@ final class RawJson {
     static String compact(JsonParser parser) throws IOException {
         StringWriter written = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(written)) {
-            json.copyCurrentStructureExact(parser);
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                if (token.isNumeric()) {
+                    json.writeNumber(parser.getText());
+                } else {
+                    json.copyCurrentEvent(parser);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && parser.nextToken() != null);
         }
-        return written.toString();
+        return encodable(written.toString());
+    }
+
+    /** In UTF-8 half a character would become a question mark. As an escape it reaches the node, which refuses it. */
+    private static String encodable(String json) {
+        return LONE_SURROGATE
+                .matcher(json)
+                .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
     }
 
     static NotReadable broken(JsonProcessingException e) {

@@ -3,15 +3,21 @@ package io.kvorum.cli.transfer;
 import io.kvorum.json.Utf8;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * Where an export stopped.
  *
  * @param length what its whole lines take; behind them stands a part of one at most
+ * @param firstKey the key of the first line, null when that is not whole
  * @param lastKey the key of the last whole line, null when there is none
  */
-public record ResumePoint(long length, String lastKey) {
+public record ResumePoint(long length, String firstKey, String lastKey) {
+    public static final ResumePoint BEGINNING = new ResumePoint(0, null, null);
+
+    private static final String LINE_BEGINS = "{\"key\":";
     private static final int BLOCK = 64 * 1024;
 
     /**
@@ -22,20 +28,28 @@ public record ResumePoint(long length, String lastKey) {
     public static ResumePoint find(Path export) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(export.toFile(), "r")) {
             long end = afterLineEnd(file, file.length());
+            byte[] head = new byte[(int) Math.min(file.length(), LINE_BEGINS.length())];
             file.seek(0);
-            if (end == 0 && (file.length() == 0 || file.read() == '{')) {
-                return new ResumePoint(0, null);
+            file.readFully(head);
+            if (end == 0 && LINE_BEGINS.startsWith(new String(head, StandardCharsets.ISO_8859_1))) {
+                return BEGINNING;
             }
             long begin = afterLineEnd(file, Math.max(0, end - 1));
             byte[] line = new byte[Math.toIntExact(Math.max(0, end - 1 - begin))];
             file.seek(begin);
             file.readFully(line);
-            String text = Utf8.decodeOrNull(line);
-            if (text != null && EntryForm.read(0, text) instanceof Item.Entry entry) {
-                return new ResumePoint(end, entry.key());
+            try (Lines lines = new Lines(Files.newInputStream(export))) {
+                return new ResumePoint(end, key(lines.next(), "first"), key(line, "last"));
             }
-            throw new IOException("its last line is no key of an export");
         }
+    }
+
+    private static String key(byte[] line, String which) throws IOException {
+        String text = Utf8.decodeOrNull(line);
+        if (text != null && EntryForm.read(0, text) instanceof Item.Entry entry) {
+            return entry.key();
+        }
+        throw new IOException("its " + which + " line is no key of an export");
     }
 
     /** The place after the last line end before this one; 0 when there is none. */

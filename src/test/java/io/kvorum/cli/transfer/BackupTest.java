@@ -51,6 +51,11 @@ class BackupTest {
     }
 
     @Test
+    void line_ends_of_windows_change_nothing() throws IOException {
+        assertThat(verify(new String(backup(), UTF_8).replace("\n", "\r\n"))).isEqualTo(3);
+    }
+
+    @Test
     void one_that_ends_early_is_refused_wherever_it_ends() throws IOException {
         byte[] whole = backup();
         // The line end after the last line says nothing.

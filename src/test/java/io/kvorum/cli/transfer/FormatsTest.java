@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,27 @@ class FormatsTest {
                 .containsExactly(
                         "{\"key\":\"d\",\"value\":{\"z\":1.10,\"a\":[true,12345678901234567890]}}",
                         "{\"key\":\"n\",\"value\":null}");
+    }
+
+    @Test
+    void an_object_of_keys_keeps_its_numbers_and_hides_no_half_character() throws IOException {
+        assertThat(read("{\"n\":[-0.0,1e2,1e99999999999],\"t\":\"a\\udc00\"}"))
+                .containsExactly(
+                        "{\"key\":\"n\",\"value\":[-0.0,1e2,1e99999999999]}", "{\"key\":\"t\",\"value\":\"a\\udc00\"}");
+    }
+
+    @Test
+    void an_object_of_keys_may_have_the_words_of_other_forms() throws IOException {
+        assertThat(read("{\"header\":\"Welcome\",\"count\":3}"))
+                .containsExactly("{\"key\":\"header\",\"value\":\"Welcome\"}", "{\"key\":\"count\",\"value\":3}");
+        assertThat(read("{\"header\":{\"cluster_id\":1,\"revision\":1}}"))
+                .as("an etcd without keys")
+                .isEmpty();
+        assertThat(read("{\"a\":1,\"key\":2,\"z\":\"" + "long".repeat(50_000) + "\"}"))
+                .hasSize(3);
+        String words = IntStream.range(0, 20).mapToObj("\"w%d\":0,"::formatted).collect(Collectors.joining());
+        assertThat(read("{" + words + "\"key\":1,\"value\":2}")).hasSize(22);
+        assertThat(read("{\"a\":0,\"key\":\"k\",\"value\":2}")).containsExactly("1: it has the unknown member \"a\"");
     }
 
     @Test

@@ -68,9 +68,18 @@ class RunsTest {
     }
 
     @Test
-    void documents_with_line_ends_inside_take_one_line() throws IOException {
-        cluster.keys.put("d", List.of("\"value\":{\n  \"a\": 1.50\n}"));
-        assertThat(export("", null)).isEqualTo("{\"key\":\"d\",\"value\":{   \"a\": 1.50 }}\n");
+    void documents_with_line_ends_inside_take_one_line_and_come_back_as_they_were() throws IOException {
+        List<String> stored = List.of("\"value\":{\r\n \"a\": 1.50\n}");
+        cluster.keys.put("d", stored);
+        String file = export("", null);
+        assertThat(file).hasLineCount(1).startsWith("{\"key\":\"d\",\"value\":{   \"a\": 1.50 },");
+
+        cluster.keys.clear();
+        load(file);
+        assertThat(cluster.keys).containsEntry("d", stored);
+
+        load(file.replaceFirst("1.50", "2"));
+        assertThat(cluster.keys).as("edited").containsEntry("d", List.of("\"value\":{   \"a\": 2 }"));
     }
 
     @Test
@@ -170,7 +179,7 @@ class RunsTest {
         }
         Files.writeString(file, lines(0, 1) + "{\"key\":\"long\",\"value\":\"" + "x".repeat(200_000) + "\"}\n{\"key");
         assertThat(ResumePoint.find(file).lastKey()).isEqualTo("long");
-        for (String other : List.of("notes", "notes\n", "\n", "{}\n")) {
+        for (String other : List.of("notes", "notes\n", "\n", "{}\n", "{\"precious\":1}")) {
             Files.writeString(file, other);
             assertThatThrownBy(() -> ResumePoint.find(file)).as(other).isInstanceOf(IOException.class);
         }
