@@ -1,8 +1,11 @@
 package io.kvorum.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import java.nio.file.Path;
@@ -42,6 +45,7 @@ class MixedClusterIT {
             List<NodeApi> all = cluster.founders();
             SampleKeys.write("at first: ", all);
             assertFoundByWayOfAll("at first: ", all);
+            assertNewRequestsAreRefused(cluster.api(2));
 
             cluster.kill(1);
             SampleKeys.write("without the released one: ", all.subList(1, 3), "2");
@@ -57,6 +61,18 @@ class MixedClusterIT {
             assertFoundByWayOfAll("without the released one: ", all);
             assertFoundByWayOfAll("without the one of today: ", all);
         }
+    }
+
+    private static void assertNewRequestsAreRefused(NodeApi node) {
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        document.putArray("value");
+        assertThat(List.of(
+                        node.ask("/kv"),
+                        node.put("new", "v", "?ttl=1h"),
+                        node.get("new", "?r=linearizable"),
+                        node.call("PUT", "/kv/new", document, PATIENCE)))
+                .extracting(NodeApi.Answer::code)
+                .containsOnly("level_not_reached");
     }
 
     private static void awaitHeldByAll(String set, List<NodeApi> nodes) {

@@ -28,7 +28,8 @@ class ConditionalSimulationTest {
                             .requireAll(
                                     "round failed", "client heard outcome_unknown", "plain write that rounds must see");
                     Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
-                    if (run.seeds() >= SEEDS_OF_A_PROOF) {
+                    // A proof that was asked for, and cut short by its time, must not pass for one.
+                    if (Math.max(run.seeds(), Long.getLong("conditional.seeds", 0)) >= SEEDS_OF_A_PROOF) {
                         Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
                         run.coverage()
                                 .requireAll(
