@@ -33,7 +33,7 @@ FIGURES = ["µs", "other's", "ratio", "lowest", "highest"]
 
 def run(context: Any) -> None:
     options = context.options
-    jars = [options.jar, *(options.baseline or [options.jar])]
+    jars = jars_of(options)
     cells: list[dict[str, Any]] = []
     for kind in (kind for kind in (Kvorum1, Kvorum3) if kind.name in options.subjects):
         given = [{"jar": jar, "prefix": f"build{i}-", "settings": SETTINGS} for i, jar in enumerate(jars)]
@@ -42,6 +42,11 @@ def run(context: Any) -> None:
         cells += [{"subject": kind.name, "op": op, "cpu_us": [each for start in starts for each in start[op]]} for op in OPS]
         context.save({"jars": [str(jar) for jar in jars], "cells": cells})
     show(cells, jars)
+
+
+def jars_of(options: Any) -> list[Path]:
+    """The one that is measured comes first."""
+    return [options.jar, *(options.baseline or [options.jar])]
 
 
 def one_start(context: Any, kinds: list[Any], number: int) -> dict[str, list[list[float]]]:

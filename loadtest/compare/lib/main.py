@@ -15,6 +15,7 @@ import builds
 import conditional
 import features
 import growth
+import heap
 import lists
 import overload
 import rate
@@ -44,6 +45,7 @@ MODES = {
     "lists": lists,
     "sessions": sessions,
     "builds": builds,
+    "heap": heap,
     "security": security,
 }
 QUICK = {
@@ -130,7 +132,7 @@ def parser():
     )
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
     add("--minutes", type=positive, metavar="N", help="of sessions (default: 12)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds (default: the same jar)")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar)")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
@@ -184,8 +186,8 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode != "builds":
-        root.error(f"only builds measures beside a --baseline, found {options.mode}")
+    if options.baseline is not None and options.mode not in ("builds", "heap"):
+        root.error(f"only builds and heap measure beside a --baseline, found {options.mode}")
     if options.mode == "turns" and not turns.pairs_of(options):
         root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
     if options.mode == "security" and not any(name.startswith("kvorum") for name in options.subjects):
