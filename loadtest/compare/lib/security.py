@@ -1,5 +1,6 @@
 """What TLS and tokens cost, beside open nodes that are up at the same time."""
 
+import statistics
 from typing import Any
 
 import builds
@@ -12,6 +13,8 @@ from secured import secured
 from subjects import Kvorum1, Kvorum3
 
 PARTS = ("tls", "tokens", "handshakes")
+# A host that withholds a tenth of the processor time takes a third of the requests, and only from the one whose turn it is.
+MOST_STOLEN_PERCENT = 2
 # What is set beside what, by the number of nodes. A control differs in nothing, and shows what the noise is worth.
 # Several nodes with accounts and without TLS need the secret of the cluster, which has a cost of its own.
 TOKEN_PAIRS = {
@@ -29,6 +32,7 @@ def run(context: Any) -> None:
         context.save(result)
         turns.show(result["tls"])
         turns.show_cost(result["tls"])
+        show_quiet_rounds(result["tls"])
     if "tokens" in options.parts:
         result["tokens"] = [cell for kind in kinds for cell in token_costs(context, kind)]
         context.save(result)
@@ -52,6 +56,17 @@ def rates(context: Any, kind: Any) -> list[dict[str, Any]]:
             for load, measured in rounds.items():
                 measured += turns.rounds_of(pair, (load, load), options)
     return [turns.cell_of([kinds[0].name, "open"], load, measured) for load, measured in rounds.items()]
+
+
+def show_quiet_rounds(cells: list[dict[str, Any]]) -> None:
+    rows = []
+    for cell in (cell for cell in cells if not cell["invalid"]):
+        quiet = [pair for pair in cell["rounds"] if all(each["stolen_percent"] <= MOST_STOLEN_PERCENT for each in pair)]
+        ratios = turns.ratios_of(quiet, "requests_per_second")
+        spread = [statistics.median(ratios), min(ratios), max(ratios)] if ratios else [None] * 3
+        rows.append([" / ".join(cell["pair"]), cell["op"], f"{len(quiet)} of {len(cell['rounds'])}", *spread])
+    title = f"Requests/s in the rounds in which the host withheld at most {MOST_STOLEN_PERCENT}% from both"
+    table(title, ["pair", "op", "rounds", "ratio", "lowest", "highest"], rows)
 
 
 def token_costs(context: Any, kind: Any) -> list[dict[str, Any]]:
