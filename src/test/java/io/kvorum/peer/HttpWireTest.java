@@ -81,7 +81,14 @@ class HttpWireTest {
 
     private Future<Wire.Reply> call(String host, String path, long timeoutMillis) {
         String address = host + ":" + peer.actualPort();
-        return wire.call(new Wire.Call("GET", address, path, Map.of(), null, null, timeoutMillis));
+        return call(new Wire.Call("GET", address, path, Map.of(), null, null, timeoutMillis));
+    }
+
+    /** On the loop, as a node calls. From another thread the body may have passed before the wire listens for it. */
+    private Future<Wire.Reply> call(Wire.Call call) {
+        Promise<Wire.Reply> reply = Promise.promise();
+        loop.runOnContext(now -> wire.call(call).onComplete(reply));
+        return reply.future();
     }
 
     private Throwable failureAfter(String held, String next) {
@@ -144,8 +151,8 @@ class HttpWireTest {
         Map<String, String> headers = Map.of(InternalHeaders.RECEIVER, "node2");
         Wire.Call call =
                 new Wire.Call("GET", "other.example:" + peer.actualPort(), PING, headers, null, null, PATIENCE);
-        assertThat(await(wire.call(call)).header(InternalHeaders.NODE)).isNull();
-        assertThat(await(wire.call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
-        assertThat(await(wire.call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
+        assertThat(await(call(call)).header(InternalHeaders.NODE)).isNull();
+        assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
+        assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
     }
 }
