@@ -6,7 +6,7 @@
 
   <groupId>io.kvorum</groupId>
   <artifactId>kvorum</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>jar</packaging>
   <name>Kvorum</name>
   <description>A leaderless, durable, distributed key-value store on Vert.x</description>
@@ -147,6 +147,10 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

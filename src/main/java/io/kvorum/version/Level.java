@@ -11,7 +11,9 @@ public enum Level {
     ATTRIBUTES(2, "Records carry attributes, beside a value and beside a key, also such as a reader does not know"),
     LISTS_AND_EXPIRY(3, "Nodes list their keys in order, values end by themselves, and a value can be a JSON document"),
     CONDITIONAL_WRITES(
-            4, "Replicas promise and vote in rounds, which conditional writes and linearizable reads consist of");
+            4, "Replicas promise and vote in rounds, which conditional writes and linearizable reads consist of"),
+    PROMISE_FLOOR(
+            5, "Replicas remove reserved keys soon after their end, and refuse rounds older than what they removed");
 
     private final int number;
     private final String added;
