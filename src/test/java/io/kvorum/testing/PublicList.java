@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What the released build offers to users and their programs, one line each. Today's build must offer all of it and may offer
+ * What the released builds offer to users and their programs, one line each. Today's build must offer all of it and may offer
  * more. A list is made from the source of a release, never from that of today.
  */
 public final class PublicList {
@@ -42,12 +42,16 @@ public final class PublicList {
                 .isEmpty();
     }
 
-    /** Writes the list anew with {@code -Dkvorum.public.write=true}, which is for the source of a release. */
+    /** Adds to the list with {@code -Dkvorum.public.write=true}, which is for the source of a release. No line is ever taken out. */
     public static void writeIfAsked(String name, Collection<String> offered) {
         if (Boolean.getBoolean("kvorum.public.write")) {
             try {
                 Files.createDirectories(DIRECTORY);
-                Files.write(file(name), new TreeSet<>(offered));
+                TreeSet<String> lines = new TreeSet<>(offered);
+                if (Files.exists(file(name))) {
+                    lines.addAll(released(name));
+                }
+                Files.write(file(name), lines);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
