@@ -16,7 +16,10 @@ public final class StatusMessages {
     public record GetClusterStatus() implements AboutNode<ClusterStatus> {}
 
     /** One entry for each member. */
-    public record ClusterStatus(String cluster, long epoch, List<MemberStatus> members) {}
+    public record ClusterStatus(String cluster, long epoch, List<MemberStatus> members, WithoutQuorum withoutQuorum) {}
+
+    /** The shares of all keys, 0 to 1, of which too few replicas answer for the default quorum of a read and of a write. */
+    public record WithoutQuorum(double read, double write) {}
 
     /**
      * How one member is.

@@ -37,7 +37,29 @@ final class StatusCommand extends ClientCommand {
     @Override
     void execute() {
         JsonObject status = ask();
-        console().println(output.json() ? status.encodePrettily() : table(status) + voting(status) + accounts(status));
+        console().println(output.json() ? status.encodePrettily() : table(status) + notes(status));
+    }
+
+    private static String notes(JsonObject status) {
+        return quorum(status) + voting(status) + accounts(status);
+    }
+
+    /** A line below the table when some keys cannot be read or written. Nodes before 0.3.0 do not tell. */
+    private static String quorum(JsonObject status) {
+        JsonObject shares = status.getJsonObject("withoutQuorum", new JsonObject());
+        double read = shares.getDouble("read", 0.0);
+        double write = shares.getDouble("write", 0.0);
+        if (read == 0 && write == 0) {
+            return "";
+        }
+        return "%n%nNo quorum for reads of %s of the keys, and for writes of %s: too few of their replicas answer."
+                .formatted(percent(read), percent(write));
+    }
+
+    /** Rounding must not turn some keys into none or all. */
+    private static String percent(double share) {
+        double shown = share == 0 || share == 1 ? share : Math.max(0.001, Math.min(0.999, share));
+        return String.format(Locale.ROOT, "%.1f%%", shown * 100);
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */
@@ -98,7 +120,7 @@ final class StatusCommand extends ClientCommand {
                     node.getString("id"),
                     node.getString("state"),
                     node.getLong("keys"),
-                    String.format(Locale.ROOT, "%.1f%%", node.getDouble("share", 0.0) * 100),
+                    percent(node.getDouble("share", 0.0)),
                     size(node.getLong("diskUsedBytes")),
                     size(node.getLong("diskFreeBytes")),
                     memory(node),

@@ -12,7 +12,7 @@ import java.io.IOException;
 final class StatusJson {
     private StatusJson() {}
 
-    /** {@code {"cluster","epoch","nodes":[{"id","address","self","state",…}]}}; null of what a member did not tell. */
+    /** {@code {"cluster","epoch","nodes":[{"id","address","self","state",…}],"withoutQuorum"}}; null of what a member did not tell. */
     static byte[] write(ClusterStatus status) {
         return JsonBytes.line(json -> {
             json.writeStringField("cluster", status.cluster());
@@ -24,6 +24,10 @@ final class StatusJson {
                 json.writeEndObject();
             }
             json.writeEndArray();
+            json.writeObjectFieldStart("withoutQuorum");
+            json.writeNumberField("read", status.withoutQuorum().read());
+            json.writeNumberField("write", status.withoutQuorum().write());
+            json.writeEndObject();
         });
     }
 

@@ -7,9 +7,11 @@ import io.kvorum.bus.StatusMessages.ClusterStatus;
 import io.kvorum.bus.StatusMessages.GetClusterStatus;
 import io.kvorum.bus.StatusMessages.GetStatus;
 import io.kvorum.bus.StatusMessages.MemberStatus;
+import io.kvorum.bus.StatusMessages.WithoutQuorum;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.QuorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Peers;
@@ -18,11 +20,14 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReadGate;
 import io.kvorum.replication.voters.VoterWatch;
+import io.kvorum.ring.Ring;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +36,7 @@ import java.util.function.Supplier;
  */
 final class StatusService {
     private final ClusterViews views;
+    private final QuorumConfig quorum;
     private final Peers peers;
     private final ReadGate readGate;
     private final VoterWatch voters;
@@ -50,6 +56,7 @@ final class StatusService {
             Clock clock,
             MeterRegistry registry) {
         this.views = new ClusterViews(config, membership, peers, clock);
+        this.quorum = config.quorum();
         this.peers = peers;
         this.readGate = readGate;
         this.voters = voters;
@@ -103,10 +110,27 @@ final class StatusService {
                         seen.topology().epoch()))
                 .toList();
         return Future.all(members)
+                .map(done -> members.stream().map(Future::result).toList())
                 .map(told -> new ClusterStatus(
-                        seen.cluster(),
-                        seen.topology().epoch(),
-                        members.stream().map(Future::result).toList()));
+                        seen.cluster(), seen.topology().epoch(), told, withoutQuorum(seen.ring(), told)));
+    }
+
+    private WithoutQuorum withoutQuorum(Ring ring, List<MemberStatus> members) {
+        Set<String> readers = new HashSet<>();
+        Set<String> writers = new HashSet<>();
+        for (MemberStatus member : members) {
+            String id = member.view().member().id();
+            // A member that tells its status takes writes, even while it starts and answers no reads.
+            if (member.status() != null || member.state().equals(MemberStatus.OLDER_VERSION)) {
+                writers.add(id);
+                if (!member.state().equals(NodeStatus.STARTING)) {
+                    readers.add(id);
+                }
+            }
+        }
+        return new WithoutQuorum(
+                ring.shareWithoutQuorum(quorum.n(), quorum.r(), readers),
+                ring.shareWithoutQuorum(quorum.n(), quorum.w(), writers));
     }
 
     /** Never fails. */

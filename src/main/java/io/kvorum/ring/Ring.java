@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -146,14 +147,31 @@ public final class Ring {
         Map<String, Long> owned = new TreeMap<>();
         nodes.forEach(node -> owned.put(node, 0L));
         for (int i = 0; i < positions.length; i++) {
-            long width = i > 0
-                    ? positions[i] - positions[i - 1]
-                    : positions[0] - positions[positions.length - 1] + KeyHash.POSITIONS;
-            owned.merge(tokens.get(i).node(), width, Long::sum);
+            owned.merge(tokens.get(i).node(), width(i), Long::sum);
         }
         Map<String, Double> shares = new TreeMap<>();
         owned.forEach((node, width) -> shares.put(node, (double) width / KeyHash.POSITIONS));
         return Collections.unmodifiableMap(shares);
+    }
+
+    /**
+     * The share of all positions, 0 to 1, that have fewer than {@code required} of their {@code n} replicas among the available nodes.
+     */
+    public double shareWithoutQuorum(int n, int required, Set<String> available) {
+        long lacking = 0;
+        for (int i = 0; i < positions.length; i++) {
+            if (at(positions[i], n).nodes().stream().filter(available::contains).count() < required) {
+                lacking += width(i);
+            }
+        }
+        return (double) lacking / KeyHash.POSITIONS;
+    }
+
+    /** How many positions lie between a token and the one before it. */
+    private long width(int token) {
+        return token > 0
+                ? positions[token] - positions[token - 1]
+                : positions[0] - positions[positions.length - 1] + KeyHash.POSITIONS;
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.kvorum.failure.Outcome;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterCommandsTest extends CliTest {
     private final JsonObject members = new JsonObject()
@@ -129,6 +131,26 @@ class ClusterCommandsTest extends CliTest {
         assertThat(run("cluster", "confirm").succeeded().lines()).hasSize(3);
         node.failWith(FailureCode.VOTERS_UNAVAILABLE);
         run("cluster", "confirm").failed(5, "voters_unavailable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.4812, 0.4812, 48.1%, 48.1%", "0, 1, 0.0%, 100.0%", "0.00001, 0.99999, 0.1%, 99.9%"})
+    void status_says_which_share_of_the_keys_has_no_quorum(double read, double write, String reads, String writes) {
+        node.route(
+                "GET /cluster/status",
+                200,
+                members.copy().put("withoutQuorum", JsonObject.of("read", read, "write", write)));
+
+        assertThat(run("cluster", "status").succeeded().out())
+                .contains("No quorum for reads of " + reads + " of the keys, and for writes of " + writes);
+    }
+
+    @Test
+    void status_says_nothing_of_quorums_while_all_keys_have_one() {
+        node.route(
+                "GET /cluster/status", 200, members.copy().put("withoutQuorum", JsonObject.of("read", 0, "write", 0)));
+
+        assertThat(run("cluster", "status").succeeded().lines()).hasSize(3);
     }
 
     @Test

@@ -56,6 +56,9 @@ class ClusterStatusNodesTest extends NodesTest {
         assertThat(silent.getString("lastContact")).isNotEmpty();
         assertThat(silent.getValue("keys")).isNull();
         assertThat(statusAt("node2").get("node1").getString("state")).isEqualTo("up");
+        assertThat(Http.get(nodes.url("node2", "/cluster/status")).json().getJsonObject("withoutQuorum"))
+                .as("two of three replicas are enough for r=2, but not for w=3")
+                .isEqualTo(JsonObject.of("read", 0.0, "write", 1.0));
     }
 
     @Test
