@@ -38,6 +38,9 @@ public final class Discovery {
     private static final long PATIENCE_MILLIS = 5_000;
 
     private static final long REPORT_MILLIS = 10_000;
+    /** Keeps a reason that differs at every look from flooding the log. */
+    private static final long CHANGE_REPORT_MILLIS = 2_000;
+
     private static final long FOUNDERS_LOOK_MILLIS = 200;
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 2_000;
@@ -57,7 +60,7 @@ public final class Discovery {
     private long twinNanos;
     private boolean twinSeen;
     private long reportedNanos;
-    private boolean reported;
+    private String reported;
 
     Discovery(Arrival arrival, Newcomer newcomer, Scout scout, Scheduler scheduler, Clock clock, Entropy entropy) {
         this.arrival = arrival;
@@ -221,8 +224,10 @@ public final class Discovery {
 
     /** @param often whether somebody waits for the node; founders may wait for days */
     private void report(String line, boolean often) {
-        if (!reported || (often && millisSince(reportedNanos) >= REPORT_MILLIS)) {
-            reported = true;
+        long silence = millisSince(reportedNanos);
+        boolean isDue = line.equals(reported) ? often && silence >= REPORT_MILLIS : silence >= CHANGE_REPORT_MILLIS;
+        if (reported == null || isDue) {
+            reported = line;
             reportedNanos = clock.nanoTime();
             LOG.info(line);
         }

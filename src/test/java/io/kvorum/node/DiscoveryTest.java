@@ -12,6 +12,7 @@ import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.Configs;
+import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
@@ -117,5 +118,19 @@ class DiscoveryTest {
         assertThat(start.failed()).isTrue();
         time.advance(10_000);
         assertThat(time.timers()).isZero();
+    }
+
+    @Test
+    void a_founder_that_waits_logs_again_when_its_reason_changes() {
+        try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
+            discovery(new Arrival(SELF, LIFE, null, List.of(NODE1), null)).run();
+            time.advance(60_000);
+            assertThat(log.all()).hasSize(1);
+
+            world.put(NODE1.address(), call -> Future.failedFuture(new ConnectException("its certificate expired")));
+            time.advance(60_000);
+
+            assertThat(log.all()).hasSize(2).last().asString().contains("its certificate expired");
+        }
     }
 }
