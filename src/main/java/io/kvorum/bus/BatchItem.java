@@ -39,7 +39,7 @@ public final class BatchItem {
             OPERATIONS.values().stream().collect(Collectors.toUnmodifiableMap(Function.identity(), BatchItem::shape));
 
     /** Lets in whatever one of the operations may have: which one it is stands among it. */
-    private static final JsonShape ANY = new JsonShape(WHAT, EXAMPLE, members());
+    private static final JsonShape ANY = JsonShape.ofRequest(WHAT, EXAMPLE, members());
 
     private final Supplier<JsonFields> members;
     private final long line;
@@ -88,7 +88,7 @@ public final class BatchItem {
         if (operation == Operation.PUT) {
             members.putAll(LISTED);
         }
-        return new JsonShape(WHAT, EXAMPLE, members);
+        return JsonShape.ofRequest(WHAT, EXAMPLE, members);
     }
 
     private static Map<String, Kind> members() {

@@ -78,7 +78,7 @@ public final class JsonObjects {
         others.remove(RequestFields.VALUE.name());
         byte[] bytes =
                 value instanceof Buffer buffer ? buffer.getBytes() : value instanceof byte[] array ? array : null;
-        if (bytes != null && !members.containsKey(RequestFields.VALUE_BASE64.name())) {
+        if (bytes != null && members.get(RequestFields.VALUE_BASE64.name()) == null) {
             others.put(RequestFields.VALUE_BASE64.name(), Base64.getEncoder().encodeToString(bytes));
             return shape.read(others);
         }

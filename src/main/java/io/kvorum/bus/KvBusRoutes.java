@@ -92,7 +92,8 @@ public final class KvBusRoutes {
 
     private MessageConsumer<Object> serve(
             Operation operation, String example, Function<JsonFields, Future<byte[]>> handler) {
-        JsonShape shape = new JsonShape(WHAT, example, RequestFields.members(field -> field.isInMessage(operation)));
+        JsonShape shape =
+                JsonShape.ofRequest(WHAT, example, RequestFields.members(field -> field.isInMessage(operation)));
         // Of this Vert.x alone: in a clustered one another node of the same id would get every other request.
         return vertx.eventBus()
                 .localConsumer(

@@ -27,7 +27,7 @@ record WriteBody(Value value, JsonFields members) {
     private static final WriteBody NOTHING = new WriteBody(null, null);
 
     private static JsonShape shape(Operation operation, String example) {
-        return new JsonShape(
+        return JsonShape.ofRequest(
                 "The body", example, RequestFields.members(field -> field.isOn(operation) && field.isIn(Place.BODY)));
     }
 

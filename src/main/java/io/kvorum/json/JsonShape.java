@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -22,8 +23,9 @@ import java.util.TreeSet;
  * @param what the object is called in messages, for example {@code The body}
  * @param example how it looks when it is right
  * @param members the members it may hold
+ * @param nullIsAbsent whether a member that is null counts as not given; one of kind {@code ANY} holds that null
  */
-public record JsonShape(String what, String example, Map<String, Kind> members) {
+public record JsonShape(String what, String example, Map<String, Kind> members, boolean nullIsAbsent) {
     /** What a member must be. */
     public enum Kind {
         TEXT("a string"),
@@ -34,7 +36,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
         /** A quorum, kept as text. */
         LEVEL("a number of replicas, \"one\", \"quorum\" or \"all\""),
         /** How long something lasts, kept as text. */
-        TIME("a text like \"90s\" or a whole number of seconds");
+        TIME("a text like \"90s\" or a number of seconds");
 
         private final String expected;
 
@@ -50,6 +52,16 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
 
     public JsonShape {
         members = Map.copyOf(members);
+    }
+
+    /** A shape that refuses null for a member. */
+    public JsonShape(String what, String example, Map<String, Kind> members) {
+        this(what, example, members, false);
+    }
+
+    /** The shape of a client's request. Programs write null for what they do not have. */
+    public static JsonShape ofRequest(String what, String example, Map<String, Kind> members) {
+        return new JsonShape(what, example, members, true);
     }
 
     /**
@@ -134,13 +146,15 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
             Kind kind = known(name);
             json.nextToken();
             Object value = value(source, kind);
-            if (value == null) {
+            if (value == null && !(nullIsAbsent && json.currentToken() == JsonToken.VALUE_NULL)) {
                 throw wrongType(name, kind, found(json.currentToken()) + JsonSource.where(json));
             }
-            if (values.put(name, value) != null) {
+            if (values.containsKey(name)) {
                 throw invalid(what + " has the member \"" + name + "\" twice" + JsonSource.where(json));
             }
+            values.put(name, value);
         }
+        values.values().removeIf(Objects::isNull);
         if (json.nextToken() != null) {
             throw invalid(what + " goes on after the JSON object" + JsonSource.where(json) + "; expected " + example);
         }
@@ -189,6 +203,9 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
         Map<String, Object> values = new HashMap<>();
         object.forEach((name, found) -> {
             Kind kind = known(name);
+            if (found == null && nullIsAbsent && kind != Kind.ANY) {
+                return;
+            }
             Object value = value(found, kind);
             if (value == null) {
                 throw wrongType(
@@ -234,6 +251,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
                     case LEVEL, TIME -> json.getText();
                     default -> null;
                 };
+            case VALUE_NUMBER_FLOAT -> kind == Kind.TIME ? json.getText() : null;
             case VALUE_TRUE, VALUE_FALSE -> kind == Kind.FLAG ? json.getBooleanValue() : null;
             default -> null;
         };
@@ -245,7 +263,8 @@ public record JsonShape(String what, String example, Map<String, Kind> members) 
             case TEXT, ANY -> found instanceof String ? found : null;
             case NUMBER -> whole ? ((Number) found).longValue() : null;
             case FLAG -> found instanceof Boolean ? found : null;
-            case LEVEL, TIME -> whole || found instanceof String ? found.toString() : null;
+            case LEVEL -> whole || found instanceof String ? found.toString() : null;
+            case TIME -> found instanceof Number || found instanceof String ? found.toString() : null;
         };
     }
 

@@ -168,7 +168,7 @@ public final class AnswerJson {
         }
         return new KvorumException(
                 FailureCode.NOT_FOUND,
-                context == null ? "There is no value under this key" : "The key was deleted",
+                context == null ? "There is no value under this key" : "The key was deleted, or its value has expired",
                 facts);
     }
 

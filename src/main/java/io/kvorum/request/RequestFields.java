@@ -111,7 +111,7 @@ public final class RequestFields {
             "ttl",
             new RequestType<>(
                     Kind.TIME,
-                    "`90s`, `10m`, `24h`, `7d`, seconds, or `none`; at most `36500d`",
+                    "`90s`, `1h30m`, `7d`, `PT30M`, seconds, or `none`; at most `36500d`",
                     (key, name, said) -> ExpiryText.ttl(name, (String) said),
                     (key, expiry) -> ExpiryText.ttl(expiry)),
             Set.of(PUT, PATCH),

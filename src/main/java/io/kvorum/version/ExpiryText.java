@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** How clients say when a value ends, and how answers say it. */
@@ -19,15 +18,7 @@ public final class ExpiryText {
     /** The end of the year 9999: later ones have more digits. */
     private static final long LAST_MILLIS = 253_402_300_799_999L;
 
-    private static final String EXAMPLES = "a time like 90s, 10m, 24h or 7d, a number of seconds, or " + NONE;
-
-    private static final Map<String, TimeUnit> UNITS = Map.of(
-            "ms", TimeUnit.MILLISECONDS,
-            "", TimeUnit.SECONDS,
-            "s", TimeUnit.SECONDS,
-            "m", TimeUnit.MINUTES,
-            "h", TimeUnit.HOURS,
-            "d", TimeUnit.DAYS);
+    private static final String EXAMPLES = DurationText.EXAMPLES + ", a number of seconds, or " + NONE;
 
     private static final DateTimeFormatter MOMENT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -41,29 +32,20 @@ public final class ExpiryText {
      * @throws KvorumException INVALID_REQUEST when the text is no such time, or one out of range
      */
     public static Expiry ttl(String name, String text) {
-        String said = text.strip().toLowerCase(Locale.ROOT);
-        if (said.equals(NONE)) {
+        if (text.strip().equalsIgnoreCase(NONE)) {
             return Expiry.NEVER;
         }
-        int digits = 0;
-        while (digits < said.length() && said.charAt(digits) >= '0' && said.charAt(digits) <= '9') {
-            digits++;
-        }
-        TimeUnit unit = UNITS.get(said.substring(digits).strip());
-        long number = WholeNumber.parse(said.substring(0, digits));
-        if (unit == null || digits == 0) {
-            throw invalid("\"" + name + "\" must be " + EXAMPLES + ", found \"" + text + "\"");
-        }
-        if (number == 0) {
+        long millis = DurationText.millis(text, TimeUnit.SECONDS)
+                .orElseThrow(() -> invalid("\"" + name + "\" must be " + EXAMPLES + ", found \"" + text + "\""));
+        if (millis == 0) {
             throw invalid("\"" + name + "\" must be more than 0, found \"" + text
                     + "\"; a DELETE removes a value at once, and ttl=" + NONE + " lets it last");
         }
-        // A number that no long can hold comes as a negative one.
-        if (number < 0 || number > unit.convert(LONGEST_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (millis > LONGEST_MILLIS) {
             throw invalid("\"" + name + "\" must be at most " + TimeUnit.MILLISECONDS.toDays(LONGEST_MILLIS)
                     + "d, found \"" + text + "\"; without it a value lasts");
         }
-        return Expiry.after(unit.toMillis(number));
+        return Expiry.after(millis);
     }
 
     /** What {@link #ttl} reads as this. */

@@ -11,8 +11,11 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.Evidence;
+import io.kvorum.request.Operation;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.runtime.SystemClock;
@@ -233,6 +236,26 @@ class KvBusRoutesTest {
         for (Object bytes : new Object[] {Buffer.buffer(new byte[] {0, -1}), new byte[] {0, -1}}) {
             assertThat(put(bytes).getString("valueBase64")).isEqualTo("AP8=");
         }
+    }
+
+    @Test
+    void a_member_that_is_null_is_not_given() {
+        coordinator = message ->
+                Future.succeededFuture(new WriteAnswer("k", written(((WriteRequest) message).value()), TIME, EVIDENCE));
+        JsonObject message = new JsonObject();
+        RequestFields.members(field -> field.isInMessage(Operation.PUT))
+                .keySet()
+                .forEach(message::putNull);
+        assertError(ask("put", message), "invalid_request", "\"key\" is missing");
+        message.put("key", "k").put("value", Buffer.buffer(new byte[] {-1})).put("ttl", 1.5);
+        RequestOptions onlyTtl = RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(1_500));
+
+        assertThat(ask("put", message).getValue("error")).isNull();
+        assertThat(((WriteRequest) asked).options()).isEqualTo(onlyTtl);
+
+        asked = null;
+        ask("batch", JsonObject.of("items", JsonArray.of(message)));
+        assertThat(((WriteRequest) asked).options()).isEqualTo(onlyTtl);
     }
 
     private static Versioned written(Value value) {

@@ -3,6 +3,7 @@ package io.kvorum.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.fuzz.Input.Origin;
@@ -28,6 +29,7 @@ class BodyFuzzTest {
         Random random = new Random(seed);
         List<byte[]> corpus = Bodies.puts(random);
         corpus.add("{\"value\":\"x\",\"context\":\"abc\"}".getBytes(UTF_8));
+        corpus.add("{\"value\":null,\"valueBase64\":null,\"context\":null}".getBytes(UTF_8));
         Fuzz.run(seed, new WriteBodies(corpus, true));
     }
 
@@ -101,6 +103,9 @@ class BodyFuzzTest {
             }
             Set<String> names = put ? Set.of("value", "valueBase64", "contentType", "context") : Set.of("context");
             JsonNode object = JsonOracle.objectWithDocument(bytes, names);
+            if (object instanceof ObjectNode members) {
+                members.properties().removeIf(member -> member.getValue().isNull());
+            }
             if (object == null || !JsonOracle.areTexts(object, "context")) {
                 return null;
             }

@@ -31,6 +31,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -238,8 +239,9 @@ class BusMessageFuzzTest {
             if (!(sent.body() instanceof JsonObject object)) {
                 return null;
             }
-            Map<String, Object> body = object.getMap();
+            Map<String, Object> body = new HashMap<>(object.getMap());
             Set<String> accepted = accepted(sent.operation());
+            accepted.stream().filter(name -> !name.equals("value")).forEach(name -> body.remove(name, null));
             for (Map.Entry<String, Object> member : body.entrySet()) {
                 if (member.getKey() == null
                         || !accepted.contains(member.getKey())

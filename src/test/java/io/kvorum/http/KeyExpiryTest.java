@@ -63,6 +63,21 @@ class KeyExpiryTest {
         assertThat(said(api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}"))).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "PUT | /kv/k?ttl=PT30M | {'value':'a','ttl':null,'expires':null}",
+                "PUT | /kv/k | {'value':'a','ttl':'30m0s','context':null,'contentType':null,'valueBase64':null}",
+                "PUT | /kv/k | {'value':null,'ttl':1800.0}",
+                "PATCH | /kv/k | {'ttl':'0.5h','expires':null}",
+                "POST | /kv?ttl=30m0s | [{'op':null,'key':'k','value':'a','ttl':null,'ifMatch':null,'w':null}]",
+                "POST | /kv | [{'op':'patch','key':'k','ttl':1.8e3,'context':null,'timeoutMs':null}]"
+            })
+    void durations_and_nulls_are_taken_as_programs_write_them(String method, String uri, String body) {
+        assertThat(said(api.sendBody(method, uri, body.replace('\'', '"')))).isEqualTo(Expiry.after(1_800_000));
+    }
+
     @Test
     void a_patch_takes_the_end_from_the_query_or_the_body_and_nothing_else() {
         api.send("PATCH", "/kv/k?ttl=10m");
@@ -78,6 +93,7 @@ class KeyExpiryTest {
         for (RawHttp.Answer refused : List.of(
                 api.send("PATCH", "/kv/k"),
                 api.sendBody("PATCH", "/kv/k", "{}"),
+                api.sendBody("PATCH", "/kv/k", "{\"ttl\":null}"),
                 api.sendBody("PATCH", "/kv/k?ttl=1h", "{\"value\":\"a\"}"))) {
             assertThat(refused.status()).isEqualTo(400);
             assertThat(refused.json().getString("detail")).contains("ttl");
@@ -93,7 +109,11 @@ class KeyExpiryTest {
                 "?ttl= | {'value':'a'} | must be a time like",
                 "?ttl=90s | {'value':'a','ttl':'91s'} | differ",
                 "?ttl=90s | {'value':'a','expires':'2030-12-24T20:15:30Z'} | Both",
-                "'' | {'value':'a','ttl':1.5} | must be a text like",
+                "'' | {'value':'a','ttl':true} | must be a text like",
+                "'' | {'value':'a','ttl':-1.5} | must be a time like",
+                "'' | {'value':'a','ttl':null,'ttl':1} | twice",
+                "'' | {'value':'a','tll':null} | unknown member",
+                "'' | {'value':null,'valueBase64':'YQ=='} | found both",
                 "'' | {'value':'a','expires':1924373730} | must be a string",
                 "'' | {'value':'a','expires':'soon'} | must be a moment",
             })

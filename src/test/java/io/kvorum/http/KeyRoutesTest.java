@@ -157,6 +157,9 @@ class KeyRoutesTest {
         holds(deleted);
         RawHttp.Answer gone = api.send("GET", "/kv/a");
         assertProblem(gone, 404, "not_found");
+        assertThat(gone.json().getString("detail"))
+                .as("an expired value looks like a deleted one here")
+                .contains("deleted, or its value has expired");
         assertThat(gone.json().getString("context"))
                 .isEqualTo(ContextToken.of(deleted).encode("a"))
                 .isEqualTo(gone.header("X-Kvorum-Context"));

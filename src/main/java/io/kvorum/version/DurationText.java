@@ -1,0 +1,119 @@
+package io.kvorum.version;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a duration as people type it and programs print it: {@code 90s}, {@code 1.5h}, Go's {@code 1h30m0s}, ISO 8601's {@code PT30M},
+ * or a bare number. Letter case does not matter.
+ */
+public final class DurationText {
+    /** For messages. */
+    public static final String EXAMPLES = "a time like 90s, 1h30m, 7d or PT30M";
+
+    /** The digits are bounded, so that no text makes the arithmetic slow. */
+    private static final String NUMBER = "([0-9]{1,30}(?:\\.[0-9]{1,30})?|\\.[0-9]{1,30})";
+
+    /** JSON writers give large and small numbers an exponent. */
+    private static final Pattern BARE = Pattern.compile(NUMBER + "(?:e[+-]?[0-9]{1,2})?");
+
+    private static final Pattern PART =
+            Pattern.compile(NUMBER + "\\p{javaWhitespace}*+(\\p{L}{1,2})\\p{javaWhitespace}*+");
+
+    /** Years and months have no fixed length, so only zero of them are taken. */
+    private static final Pattern ISO =
+            Pattern.compile("p(?=.)(?:0y)?(?:0m)?(?:#w)?(?:#d)?(?:t(?=.)(?:#h)?(?:#m)?(?:#s)?)?".replace("#", NUMBER));
+
+    private static final String[] ISO_UNITS = {"w", "d", "h", "m", "s"};
+
+    private static final Map<String, Long> UNIT_NANOS = Map.of(
+            "w",
+            Duration.ofDays(7).toNanos(),
+            "d",
+            Duration.ofDays(1).toNanos(),
+            "h",
+            Duration.ofHours(1).toNanos(),
+            "m",
+            Duration.ofMinutes(1).toNanos(),
+            "s",
+            Duration.ofSeconds(1).toNanos(),
+            "ms",
+            1_000_000L,
+            "us",
+            1_000L,
+            // The micro sign, and the Greek letter that looks the same.
+            "\u00b5s",
+            1_000L,
+            "\u03bcs",
+            1_000L,
+            "ns",
+            1L);
+
+    private static final int MILLI_DIGITS = 6;
+    private static final BigDecimal MOST_MILLIS = BigDecimal.valueOf(Long.MAX_VALUE);
+
+    private DurationText() {}
+
+    /**
+     * The duration in milliseconds, rounded up, and at most {@code Long.MAX_VALUE}; empty when the text is none.
+     *
+     * @param bare the unit of a number that names none
+     */
+    public static OptionalLong millis(String text, TimeUnit bare) {
+        String said = text.strip().toLowerCase(Locale.ROOT);
+        BigDecimal nanos;
+        if (BARE.matcher(said).matches()) {
+            nanos = times(said, bare.toNanos(1));
+        } else {
+            nanos = said.startsWith("p") ? isoNanos(said) : nanosOfParts(said);
+        }
+        return nanos == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(nanos.movePointLeft(MILLI_DIGITS)
+                        .setScale(0, RoundingMode.CEILING)
+                        .min(MOST_MILLIS)
+                        .longValue());
+    }
+
+    /** Null unless each number has a unit that is smaller than the one before: {@code 1m30m} is a slip. */
+    private static BigDecimal nanosOfParts(String text) {
+        Matcher part = PART.matcher(text);
+        BigDecimal nanos = BigDecimal.ZERO;
+        long lastUnit = Long.MAX_VALUE;
+        do {
+            Long unit = part.lookingAt() ? UNIT_NANOS.get(part.group(2)) : null;
+            if (unit == null || unit >= lastUnit) {
+                return null;
+            }
+            nanos = nanos.add(times(part.group(1), unit));
+            lastUnit = unit;
+            part.region(part.end(), text.length());
+        } while (part.regionStart() < text.length());
+        return nanos;
+    }
+
+    /** Null when the text is none. {@link Duration#parse} knows neither weeks nor half hours, and takes negative parts. */
+    private static BigDecimal isoNanos(String text) {
+        Matcher iso = ISO.matcher(text.replace(',', '.'));
+        if (!iso.matches()) {
+            return null;
+        }
+        BigDecimal nanos = BigDecimal.ZERO;
+        for (int i = 0; i < ISO_UNITS.length; i++) {
+            String number = iso.group(i + 1);
+            nanos = number == null ? nanos : nanos.add(times(number, UNIT_NANOS.get(ISO_UNITS[i])));
+        }
+        return nanos;
+    }
+
+    private static BigDecimal times(String number, long unitNanos) {
+        return new BigDecimal(number).multiply(BigDecimal.valueOf(unitNanos));
+    }
+}
