@@ -14,6 +14,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cluster",
         description = "See and change the members, the ring, and who holds a key.",
+        exitCodeList = {
+            "0:done",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:no member has this id",
+            "4:the change contradicts the member list",
+            ExitStatusHelp.CHANGE_UNFINISHED
+        },
         footer = {
             "%nExamples:",
             "  kvorum cluster nodes",
@@ -60,6 +68,12 @@ final class ClusterCommand {
     @Command(
             name = "nodes",
             description = "List the members.",
+            exitCodeList = {
+                "0:the members were printed, even if some are unreachable",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
             footer = {"%nExamples:", "  kvorum cluster nodes", "  kvorum cluster nodes -o json | jq .epoch"})
     static final class Nodes extends Show {
         Nodes(Console console) {
@@ -76,6 +90,13 @@ final class ClusterCommand {
     @Command(
             name = "join",
             description = "Take a node into the cluster. Joining twice is harmless.",
+            exitCodeList = {
+                "0:the node is a member",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "4:the id or the address contradicts the member list",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
             footer = {
                 "%nExamples:",
                 "  kvorum cluster join node4 localhost:8083",
@@ -101,6 +122,14 @@ final class ClusterCommand {
     @Command(
             name = "leave",
             description = "Take a node out of the cluster.",
+            exitCodeList = {
+                "0:the node is no member any more",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "3:no member has this id",
+                "4:the cluster cannot let this member go",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
             footer = {"%nExamples:", "  kvorum cluster leave node4", "  kvorum cluster leave node4 --wait"})
     static final class Leave extends Change {
         @Parameters(paramLabel = "ID", description = "The member's id.")
@@ -123,6 +152,13 @@ final class ClusterCommand {
                 "You declare that no node outside the member list runs, or will ever run again with its data. If one does, two"
                         + " clients can both win the same conditional write."
             },
+            exitCodeList = {
+                "0:the members are confirmed",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "4:the members cannot be confirmed as they are, for example because they are too few",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
             footer = {"%nExamples:", "  kvorum cluster confirm", "  kvorum cluster confirm --wait"})
     static final class Confirm extends Change {
         Confirm(Console console) {
@@ -138,6 +174,12 @@ final class ClusterCommand {
     @Command(
             name = "ring",
             description = "Show each member's share of the ring; -o json lists every token.",
+            exitCodeList = {
+                "0:the ring was printed",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
             footer = {"%nExample:", "  kvorum cluster ring"})
     static final class Ring extends Show {
         Ring(Console console) {
@@ -163,6 +205,12 @@ final class ClusterCommand {
     @Command(
             name = "owners",
             description = "List the replicas of a key, the preferred one first.",
+            exitCodeList = {
+                "0:the replicas were printed, whether the key has a value or not",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
             footer = {"%nExample:", "  kvorum cluster owners hello"})
     static final class Owners extends Show {
         @Mixin

@@ -17,6 +17,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = "Delete keys. A key without a value is no error.",
+        exitCodeList = {
+            "0:the keys have no value now, whether they had one or not",
+            "1:refused by the node, or the question was not answered with yes",
+            ExitStatusHelp.USAGE,
+            "4:--if-match does not hold, or the cluster cannot do this yet",
+            "5:unavailable, or the outcome is unknown; some keys may be deleted"
+        },
         footer = {
             "%nExamples:",
             "  kvorum delete hello",
@@ -141,6 +148,9 @@ final class DeleteCommand extends ClientCommand {
                                             .put("deleted", deletion.count())
                                             .encodePrettily()
                                     : "deleted " + Writing.keys(deletion.count()));
+            if (prefix != null && deletion.count() == 0) {
+                Slips.patternHint(prefix).ifPresent(console()::tell);
+            }
         });
     }
 

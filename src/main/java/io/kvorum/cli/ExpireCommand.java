@@ -11,6 +11,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "expire",
         description = "Change when a value ends, and nothing else.",
+        exitCodeList = {
+            "0:the end is changed",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:the key has no value",
+            "4:--if-match does not hold, the key has several siblings, or the cluster cannot do this yet",
+            ExitStatusHelp.NO_WRITE_QUORUM
+        },
         footer = {"%nExamples:", "  kvorum expire session:7 10m", "  kvorum expire session:7 none"})
 final class ExpireCommand extends ClientCommand {
     @Mixin
@@ -20,7 +28,7 @@ final class ExpireCommand extends ClientCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "TIME",
-            description = "How long the value lives from now on: 90s, 10m, 24h, 7d; none lets it last.")
+            description = "How long the value lives from now on: 90s, 1h30m, 7d, PT30M; none lets it last.")
     private String second;
 
     @Option(

@@ -13,11 +13,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "get",
         description = "Print the value of a key.",
+        exitCodeList = {
+            "0:the value was printed",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:the key has no value",
+            "4:the key has several siblings, or the cluster cannot read linearizably",
+            ExitStatusHelp.NO_READ_QUORUM
+        },
         footer = {
             "%nFormats:",
             "  text  the bare value, and a line end after it when it is text (default)",
             "  raw   the value's bytes and nothing else",
-            "  json  the node's whole answer: value, clock, timestamp, context, replicas, etag",
+            "  json  the whole answer: value, clock, timestamp, context, replicas, etag",
             "  etag  the value's ETag, for --if-match",
             "A key with several siblings is a conflict for text, raw and etag; json shows them all.",
             "%nExamples:",

@@ -14,11 +14,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "health",
         description = "Show how a node is. The exit status is 0 only when it is ready to take requests, else 5.",
+        exitCodeList = {
+            "0:the node is ready to take requests",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "5:the node is not ready, or does not answer"
+        },
         footer = {
             "%nExamples:",
             "  kvorum health",
             "  kvorum health -o json | jq .keys",
-            "  until kvorum health --server localhost:8081 > /dev/null 2>&1; do sleep 0.2; done"
+            "  until kvorum health > /dev/null 2>&1; do sleep 0.2; done"
         })
 final class HealthCommand extends ClientCommand {
     @Mixin

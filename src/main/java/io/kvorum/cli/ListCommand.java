@@ -10,9 +10,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = "Print the keys, one a line, in the order of their bytes.",
+        exitCodeList = {
+            "0:the list is whole, even if it is empty",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "4:a member runs a version without lists",
+            "5:no node or too few replicas answered in time; the list may be cut short"
+        },
         footer = {
-            "%nA key that a shell could misread, as one with a space or a line end, stands as --key=my%%20key.",
-            "The commands take this word instead of the key.",
+            "%nA key that a shell could misread, as one with a space or a line end, stands as --key=my%%20key."
+                    + " The commands take this word instead of the key.",
             "%nExamples:",
             "  kvorum list",
             "  kvorum list user: --long",
@@ -21,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "  kvorum list user: | xargs -n 1 kvorum get"
         })
 final class ListCommand extends ClientCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so; * is no wildcard.")
     private String prefix = "";
 
     @Option(
@@ -44,6 +51,8 @@ final class ListCommand extends ClientCommand {
     @Mixin
     private Format.Choice output;
 
+    private boolean foundKeys;
+
     ListCommand(Console console) {
         super(console);
     }
@@ -56,9 +65,15 @@ final class ListCommand extends ClientCommand {
         ListOptions options = new ListOptions(prefix, cursor(), limit == null ? 0 : limit, values, target().timeout());
         KeyPrinter printer = printer();
         askMore((session, client) -> {
-            String next = KeyPages.each(session, client, options, page -> print(printer.lines(page.entries())));
+            String next = KeyPages.each(session, client, options, page -> {
+                foundKeys |= !page.entries().isEmpty();
+                print(printer.lines(page.entries()));
+            });
             print(printer.end(next));
         });
+        if (!foundKeys && after == null) {
+            Slips.patternHint(prefix).ifPresent(console()::tell);
+        }
     }
 
     private KeyPrinter printer() {

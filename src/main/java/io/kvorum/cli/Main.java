@@ -15,15 +15,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /** The entry point of the jar: a server and the command line that talks to one. */
 public final class Main {
     private static final String SERVER = "server";
-    private static final int HELP_WIDTH = 100;
-    private static final String[] EXIT_STATUSES = {
-        "0:done",
-        "1:error: refused by the node, or an input or output error",
-        "2:usage: the command line cannot be understood",
-        "3:the key has no value, or no member has this id",
-        "4:conflict: several siblings, or it contradicts the member list",
-        "5:unavailable, nothing was applied (retry); or the outcome of a write is unknown"
-    };
+    private static final int HELP_WIDTH = 80;
 
     private final ServerLauncher launcher;
 
@@ -81,8 +73,8 @@ public final class Main {
      */
     int run(Console console, String... args) {
         Failures failures = new Failures(console);
-        return (isServer(args) ? serverCommandLine(console) : commandLine(console))
-                .setOut(console.outWriter())
+        CommandLine root = isServer(args) ? serverCommandLine(console) : commandLine(console);
+        return root.setOut(console.outWriter())
                 .setErr(console.err())
                 // A value may begin with @: the put command gives it its own meaning.
                 .setExpandAtFiles(false)
@@ -90,7 +82,7 @@ public final class Main {
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setParameterExceptionHandler(failures::usage)
                 .setExecutionExceptionHandler(failures::failed)
-                .execute(CredentialOptions.withKeySpeltOut(args));
+                .execute(LeadingOptions.behindCommand(root, CredentialOptions.withKeySpeltOut(args)));
     }
 
     private static boolean isServer(String... args) {
@@ -148,10 +140,14 @@ public final class Main {
         return root;
     }
 
-    /** What every command has: {@code --help}, and the exit statuses at its end. */
+    /** What every command has: {@code --help}, and a heading for the exit statuses that it lists itself. */
     private static void describe(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
-        if (!spec.helpCommand()) {
+        spec.usageMessage().exitCodeListHeading("%nExit status:%n");
+        if (spec.helpCommand()) {
+            spec.usageMessage()
+                    .exitCodeList(UsageMessageSpec.keyValuesMap("0:the help was printed", ExitStatusHelp.USAGE));
+        } else {
             spec.addOption(OptionSpec.builder("-h", "--help")
                     .usageHelp(true)
                     .description("Show this help and exit.")
@@ -161,9 +157,10 @@ public final class Main {
                     .parameterListHeading("%nParameters:%n")
                     .commandListHeading("%nCommands:%n")
                     .abbreviateSynopsis(true)
-                    .sortOptions(false)
-                    .exitCodeListHeading("%nExit status:%n");
-            spec.usageMessage().exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_STATUSES));
+                    .sortOptions(false);
+            if (spec.usageMessage().exitCodeList().isEmpty()) {
+                spec.usageMessage().exitCodeList(spec.root().usageMessage().exitCodeList());
+            }
         }
         command.getSubcommands().values().forEach(Main::describe);
     }
@@ -171,12 +168,22 @@ public final class Main {
     @Command(
             name = "kvorum",
             description = "A leaderless, durable, distributed key-value store: the node and its command line.",
+            exitCodeList = {
+                "0:done",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "3:the key, member or account does not exist",
+                "4:conflict: a condition does not hold, or the state of the cluster forbids it",
+                "5:unavailable, or the outcome of a write is unknown"
+            },
             footer = {
+                "%nThe help of each command says what these statuses mean there.",
+                "%n--server, --timeout and the options for TLS and tokens may also stand before the command.",
                 "%nExamples:",
                 "  kvorum server",
                 "  kvorum put hello world",
                 "  kvorum get hello",
-                "  kvorum list",
+                "  kvorum --server localhost:8081 list",
                 "  kvorum cluster nodes --server localhost:8080,localhost:8081",
                 "  kvorum help put"
             })

@@ -20,6 +20,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "put",
         description = "Write a value to a key.",
+        exitCodeList = {
+            "0:the value is written",
+            "1:refused by the node, or the value could not be read",
+            ExitStatusHelp.USAGE,
+            "4:--if-absent or --if-match does not hold, the key has too many siblings, or the cluster cannot do this yet",
+            ExitStatusHelp.NO_WRITE_QUORUM
+        },
         footer = {
             "%nWithout --type, bytes that are UTF-8 are stored as text and others as application/octet-stream.",
             "%nExamples:",
@@ -32,7 +39,8 @@ import picocli.CommandLine.Parameters;
             "  kvorum put user:ada Lovelace --if-match node1@36de369d631f8723:7",
             "  kvorum put hello @world --raw-value",
             "  kvorum put temperature -- -5",
-            "  kvorum put hello \"new world\" --context \"$(kvorum get hello -o json | jq -r .context)\" --w all"
+            "  kvorum put hello \"new world\" --w all \\",
+            "    --context \"$(kvorum get hello -o json | jq -r .context)\""
         })
 final class PutCommand extends ClientCommand {
     /** Far above any sensible limit of a node, and still safe to hold twice in memory. */
@@ -65,7 +73,7 @@ final class PutCommand extends ClientCommand {
             description = "The context of an earlier answer: what this write replaces.")
     private String context;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "How long the value lives: 90s, 10m, 24h, 7d.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "How long the value lives: 90s, 1h30m, 7d, PT30M.")
     private String ttl;
 
     @Option(names = "--if-absent", description = "Write only if the key has no value; else exit with 4.")

@@ -16,15 +16,21 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "server",
         description = "Run a node until it is told to stop (SIGTERM or Ctrl-C).",
+        exitCodeList = {
+            "0:the node stopped cleanly, or --check-config found no error",
+            "1:the node did not start or failed, and needs an operator",
+            "2:the command line or the configuration cannot be understood",
+            "5:the node did not start and may do so later: its port or directory is in use, its disk is full, or its cluster does not answer"
+        },
         footer = {
-            "%nWhat is not given comes from the environment (KVORUM_NODE_ID, KVORUM_HTTP_PORT, ...), then from the",
-            "file of --conf, then from the defaults.",
+            "%nWhat is not given comes from the environment (KVORUM_NODE_ID, KVORUM_HTTP_PORT, ...), then from the"
+                    + " file of --conf, then from the defaults.",
             "%nExamples:",
             "  kvorum server",
             "  kvorum server --id node1 --addr :8080 --data-dir kv-data \\",
             "    --peers node2=localhost:8081,node3=localhost:8082 --n 3 --w 2 --r 2",
             "  kvorum server --id node4 --addr :8083 --join localhost:8080",
-            "  kvorum server --conf conf/node1.json --set wal.fsync=interval --check-config"
+            "  kvorum server --conf node1.json --set wal.fsync=interval --check-config"
         })
 final class ServerCommand implements Callable<Integer> {
     private final Console console;

@@ -2,6 +2,8 @@ package io.kvorum.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -33,7 +35,22 @@ final class Slips {
     private static final Pattern SECRET_FLAG = Pattern.compile(
             "(?i)--?(t|to|tok|toke|([a-z]+-)?token(?!-file$).*|bearer|jwt|auth|authorization|password|secret|api-key)");
 
+    /** Of shells and redis-cli, of regular expressions, and of SQL. */
+    private static final Pattern WILDCARD = Pattern.compile("\\.\\*|[*?\\[]|%$");
+
     private Slips() {}
+
+    /** What to tell when no key has this prefix; empty unless it looks like a pattern. */
+    static Optional<String> patternHint(String prefix) {
+        Matcher wildcard = WILDCARD.matcher(prefix);
+        if (!wildcard.find()) {
+            return Optional.empty();
+        }
+        // In "app.*" the dot may be the key's own; the shorter prefix finds the keys either way.
+        String plain = prefix.substring(0, wildcard.start());
+        return Optional.of("No key begins with \"" + prefix + "\". This is a prefix, not a pattern"
+                + (plain.isEmpty() ? "; kvorum list without one shows all keys" : meant(plain)));
+    }
 
     /** Whether a flag is among the words by which other programs take a secret. */
     static boolean passesSecret(String[] args) {

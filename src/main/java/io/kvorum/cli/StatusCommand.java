@@ -18,6 +18,12 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description = "Show how each member is: all are asked at once, and one that is silent is shown as down.",
+        exitCodeList = {
+            "0:the status was printed, even if members are down or keys have no quorum",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            ExitStatusHelp.NO_ANSWER
+        },
         footer = {
             "%nExamples:",
             "  kvorum cluster status",

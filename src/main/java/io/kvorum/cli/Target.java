@@ -5,6 +5,7 @@ import io.kvorum.client.KvClientOptions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,9 +29,10 @@ final class Target {
 
     @Option(
             names = "--timeout",
-            paramLabel = "MS",
-            description = "Deadline for the whole request, failover included (default 5000).")
-    private Integer timeoutMs;
+            paramLabel = "TIME",
+            description =
+                    "Deadline for the whole request, failover included: 2s, 1m30s, or a number of milliseconds (default 5s).")
+    private String timeout;
 
     @Mixin
     private final CredentialOptions credentials = new CredentialOptions();
@@ -60,7 +62,7 @@ final class Target {
                 .toList();
         try {
             KvClientOptions options = KvClientOptions.of(endpoints).credentials(given);
-            return timeoutMs == null ? options : options.timeout(timeout());
+            return timeout == null ? options : options.timeout(timeout());
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
@@ -78,13 +80,14 @@ final class Target {
 
     /** The deadline that was asked for, or null: then the node's own default applies as well. */
     Duration timeout() {
-        if (timeoutMs == null) {
+        if (timeout == null) {
             return null;
         }
-        if (timeoutMs < 1) {
-            throw usage("--timeout is at least 1 ms, found " + timeoutMs);
+        Duration asked = DurationOption.read(command.commandLine(), "--timeout", timeout, TimeUnit.MILLISECONDS);
+        if (asked.isZero() || asked.toMillis() > Integer.MAX_VALUE) {
+            throw usage("--timeout is at least 1 ms and at most 24d, found " + timeout);
         }
-        return Duration.ofMillis(timeoutMs);
+        return asked;
     }
 
     private ParameterException usage(String sentence) {

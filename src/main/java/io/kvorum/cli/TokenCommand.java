@@ -18,6 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "token",
         description = "Create, list and revoke accounts, in a file of which each node has a copy.",
+        exitCodeList = {
+            "0:done",
+            ExitStatusHelp.ACCOUNTS_FILE,
+            ExitStatusHelp.USAGE,
+            "3:no account has this name",
+            "4:the account exists"
+        },
         footer = {
             "%nExamples:",
             "  kvorum token create shop --read shop/ --write shop/ --expires 90d",
@@ -28,6 +35,11 @@ final class TokenCommand {
     @Command(
             name = "list",
             description = "List the accounts. No token can be shown again.",
+            exitCodeList = {
+                "0:the accounts were printed",
+                "1:the file of accounts cannot be read, or is malformed",
+                ExitStatusHelp.USAGE
+            },
             footer = {"%nExamples:", "  kvorum token list", "  kvorum token list -o json | jq .accounts"})
     static final class Listing implements Runnable {
         private final Console console;
@@ -96,6 +108,12 @@ final class TokenCommand {
     @Command(
             name = "revoke",
             description = "End an account. Revoking twice is harmless.",
+            exitCodeList = {
+                "0:the account is revoked in this file",
+                ExitStatusHelp.ACCOUNTS_FILE,
+                ExitStatusHelp.USAGE,
+                "3:no account has this name"
+            },
             footer = {"%nExample:", "  kvorum token revoke shop"})
     static final class Revoke implements Runnable {
         private final Console console;

@@ -29,6 +29,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "create",
         description = "Make an account and print its token, once. The file holds only the token's hash.",
+        exitCodeList = {
+            "0:the account is in the file",
+            ExitStatusHelp.ACCOUNTS_FILE,
+            ExitStatusHelp.USAGE,
+            "4:the account exists"
+        },
         footer = {
             "%nExamples:",
             "  kvorum token create shop --read shop/ --write shop/ --expires 90d",
@@ -69,7 +75,7 @@ final class TokenCreateCommand implements Runnable {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "When it ends: 12h, 90d, 2030-12-24 or 2030-12-24T20:15:00Z (default never).")
+            description = "When it ends: 1h30m, 90d, 2030-12-24 or 2030-12-24T20:15:00Z (default never).")
     private String expires = "never";
 
     @Option(
@@ -155,7 +161,7 @@ final class TokenCreateCommand implements Runnable {
         Instant end;
         try {
             // A bare number is refused: days would be meant, and elsewhere it is seconds.
-            end = text.matches("(?i)[0-9]+ *[smhd]")
+            end = text.matches("(?i).*[smhdw]")
                     ? Instant.ofEpochMilli(
                                     now + ExpiryText.ttl("--expires", text).millis())
                             .truncatedTo(ChronoUnit.SECONDS)

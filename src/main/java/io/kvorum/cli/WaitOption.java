@@ -53,15 +53,22 @@ final class WaitOption {
 
     @Option(
             names = "--wait-seconds",
-            paramLabel = "SECONDS",
-            description = "Wait at most so long (default " + DEFAULT_SECONDS + "), then exit with 5.")
-    private Integer seconds;
+            paramLabel = "TIME",
+            description = "Wait at most so long: 90, 5m, 1h30m (default " + DEFAULT_SECONDS + "), then exit with 5.")
+    private String seconds;
 
     /** To be called before anything is changed. */
     void check() {
-        if (seconds != null && seconds < 1) {
+        if (mostSeconds() < 1) {
             throw new ParameterException(command.commandLine(), "--wait-seconds is at least 1, found " + seconds);
         }
+    }
+
+    private long mostSeconds() {
+        return seconds == null
+                ? DEFAULT_SECONDS
+                : DurationOption.read(command.commandLine(), "--wait-seconds", seconds, TimeUnit.SECONDS)
+                        .toSeconds();
     }
 
     /**
@@ -75,7 +82,7 @@ final class WaitOption {
         if (!wanted && seconds == null) {
             return;
         }
-        int most = seconds == null ? DEFAULT_SECONDS : seconds;
+        long most = mostSeconds();
         try (Session session = new Session()) {
             Vertx vertx = session.vertx();
             Members members = new Members(vertx, servers, changed);

@@ -61,7 +61,10 @@ class CliDocumentationTest {
         List<String> commands = lines.filter(line -> line.contains("kvorum ") && !line.contains("<("))
                 .map(line -> line.substring(line.indexOf("kvorum ") + "kvorum ".length()))
                 .toList();
-        commands.forEach(command -> kvorum().parseArgs(words(command)));
+        for (String command : commands) {
+            CommandLine kvorum = kvorum();
+            kvorum.parseArgs(LeadingOptions.behindCommand(kvorum, words(command)));
+        }
         return commands.size();
     }
 

@@ -110,6 +110,13 @@ class KeyCommandsTest extends CliTest {
     }
 
     @Test
+    void the_timeout_may_be_any_duration() {
+        run("put", "k", "v", "--timeout", "1m30s").succeeded();
+        assertThat(node.lastRequest().getInteger("timeoutMs")).isBetween(30_000, 90_000);
+        run("get", "k", "--timeout", "30d").failed(2, "usage");
+    }
+
+    @Test
     void options_reach_the_node() {
         run("put", "k", "v", "--w", "all", "--context", "token", "--timeout", "2000")
                 .succeeded();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ListCommandsTest extends CliTest {
@@ -34,6 +35,26 @@ class ListCommandsTest extends CliTest {
         assertThat(run("list", "none").succeeded().out()).isEmpty();
         assertThat(run("list", "--limit", "2").succeeded().lines()).containsExactly("other", "user:1");
         assertThat(run("list", "--after", "user:1").succeeded().lines()).containsExactly("user:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"list user:*, user:", "list user:?, user:", "count user:.*, user:", "delete --yes --prefix user%, user"
+    })
+    void a_pattern_that_finds_nothing_gets_a_hint(String typed, String meant) {
+        put("user:1");
+
+        Outcome outcome = run(typed.split(" "));
+
+        assertThat(outcome.exit()).isZero();
+        assertThat(outcome.out()).doesNotContain("user");
+        assertThat(outcome.err()).contains("not a pattern; did you mean \"" + meant + "\"?");
+    }
+
+    @Test
+    void a_star_is_a_character_like_others() {
+        assertThat(run("list", "*").err()).contains("without one shows all keys");
+        put("*1");
+        assertThat(run("list", "*").succeeded().lines()).hasSize(1);
     }
 
     @Test

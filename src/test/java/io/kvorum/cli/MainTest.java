@@ -2,9 +2,12 @@ package io.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.FakeHttpNode;
+import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,40 +16,98 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 class MainTest extends CliTest {
+    private static CommandLine kvorum() {
+        OutputStream nowhere = OutputStream.nullOutputStream();
+        return Main.create(args -> 0)
+                .commandLine(Console.of(InputStream.nullInputStream(), nowhere, nowhere, Map.of()));
+    }
+
+    private static Stream<CommandSpec> withSubcommands(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command.getCommandSpec()),
+                command.getSubcommands().values().stream().flatMap(MainTest::withSubcommands));
+    }
+
+    @Test
+    void every_command_explains_itself_with_examples_and_its_own_exit_statuses_within_80_columns() {
+        assertThat(withSubcommands(kvorum()).filter(command -> !command.helpCommand()))
+                .hasSizeGreaterThan(25)
+                .allSatisfy(this::assertHelp);
+    }
+
+    private void assertHelp(CommandSpec command) {
+        String name = command.qualifiedName();
+        String[] words = (name + " --help").split(" ", -1);
+        String help =
+                run(Arrays.copyOfRange(words, 1, words.length)).succeeded().out();
+
+        assertThat(help).startsWith("Usage: " + name).contains("Example", "Exit status:", "-h, --help");
+        assertThat(command.usageMessage().exitCodeList())
+                .as(name)
+                .hasSizeGreaterThan(2)
+                .containsKey("2");
+        assertThat(help.lines()).as(name).allMatch(line -> line.length() <= 80);
+        assertThat(help.lines())
+                .as("examples and tables of " + name + " are not wrapped")
+                .containsAll(Stream.of(command.usageMessage().footer())
+                        .filter(line -> line.startsWith("  "))
+                        .map(line -> line.replace("%%", "%"))
+                        .toList());
+    }
+
+    @Test
+    void a_command_names_no_exit_status_that_it_cannot_have() {
+        assertThat(run("get", "--help").out()).contains("3   the key has no value");
+        assertThat(run("put", "--help").out()).doesNotContain("  3   ");
+        assertThat(run("version", "--help").out()).doesNotContain("  3   ", "  4   ", "  5   ");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
-                "server",
-                "put",
-                "get",
-                "delete",
-                "cluster",
-                "cluster nodes",
-                "cluster join",
-                "cluster leave",
-                "cluster ring",
-                "cluster owners",
-                "health",
-                "version",
-                "completion"
+                "--server NODE get -- get",
+                "--server=NODE --timeout 20s get get",
+                "--server NODE cluster nodes",
+                "cluster --server NODE nodes",
+                "--server NODE help get",
+                "--server NODE --help"
             })
-    void every_command_explains_itself_with_examples_and_exit_statuses(String command) {
-        String[] words = command.isEmpty() ? new String[0] : command.split(" ");
-        String[] asked = Arrays.copyOf(words, words.length + 1);
-        asked[words.length] = "--help";
-        String help = run(asked).succeeded().out();
-        assertThat(help)
-                .startsWith("Usage: kvorum" + (command.isEmpty() ? "" : " " + command))
-                .contains("Example", "Exit status:", "  5   unavailable", "-h, --help");
-        assertThat(help.lines()).allMatch(line -> line.length() <= 110);
+    void the_server_may_be_named_before_the_command(String typed) {
+        node.store("get", "v");
+        node.route("GET /cluster/nodes", 200, new JsonObject());
+        FakeHttpNode empty = anotherNode();
+
+        Outcome outcome = run(
+                Map.of("KVORUM_SERVER", empty.endpoint()),
+                typed.replace("NODE", node.endpoint()).split(" "));
+
+        assertThat(outcome.succeeded().out()).isNotEmpty();
+    }
+
+    @Test
+    void all_options_that_say_how_to_reach_a_node_may_stand_before_the_command() {
+        CommandSpec target =
+                kvorum().getSubcommands().get("get").getCommandSpec().mixins().get("target");
+
+        assertThat(LeadingOptions.NAMES).isEqualTo(target.optionsMap().keySet());
+    }
+
+    @Test
+    void a_command_that_asks_no_node_refuses_a_server() {
+        assertThat(run("--server", node.endpoint(), "token", "list")
+                        .failed(2, "usage")
+                        .err())
+                .contains("--server");
     }
 
     @Test
@@ -72,6 +133,7 @@ class MainTest extends CliTest {
                 "del a                       | did you mean \"delete\"?",
                 "ls                          | did you mean \"list\"?",
                 "gett a                      | did you mean \"get\"?",
+                "--server a:1 gett a         | did you mean \"get\"?",
                 "cluster node                | did you mean \"nodes\"?",
                 "get a --port 8081           | did you mean \"--server localhost:8081\"?",
                 "get a -p 8081               | did you mean \"--server localhost:8081\"?",
@@ -102,6 +164,10 @@ class MainTest extends CliTest {
     void the_completion_script_is_valid_bash_and_knows_the_commands(@TempDir Path directory) throws Exception {
         Outcome completion = run("completion").succeeded();
         assertThat(completion.out()).contains("kvorum", "cluster", "owners", "--raw-value", "--check-config");
+        assertThat(completion.out())
+                .as("the shell goes on to complete file names")
+                .contains("complete -F _complete_kvorum -o default")
+                .doesNotContain("+o default");
         Path script = Files.write(directory.resolve("completion"), completion.bytes());
         Process bash = new ProcessBuilder("bash", "-n", script.toString())
                 .redirectErrorStream(true)

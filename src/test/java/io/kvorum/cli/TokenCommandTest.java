@@ -68,6 +68,16 @@ class TokenCommandTest extends CliTest {
         assertThat(token("revoke " + secret).failed(3, "no_such_account").err()).doesNotContain(secret);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1h30m", "PT90M", "1h30m0s"})
+    void the_end_may_be_any_duration(String duration) throws IOException {
+        token("create shop --all --expires " + duration);
+
+        assertThat(Duration.between(Instant.now(), accounts().named("shop").expires())
+                        .toMinutes())
+                .isBetween(80L, 90L);
+    }
+
     @Test
     void a_name_is_free_again_when_its_account_has_ended() throws IOException {
         Files.writeString(

@@ -131,7 +131,7 @@ class WaitOptionTest extends CliTest {
     void who_waits_too_long_hears_who_is_behind_and_exits_5() {
         other.stop();
 
-        Outcome joined = run("cluster", "join", "node4", other.endpoint(), "--wait-seconds", "1");
+        Outcome joined = run("cluster", "join", "node4", other.endpoint(), "--wait-seconds", "0m1s");
 
         assertThat(joined.exit()).isEqualTo(5);
         assertThat(joined.out()).contains("node4");

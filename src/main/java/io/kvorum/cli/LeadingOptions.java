@@ -1,0 +1,42 @@
+package io.kvorum.cli;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
+
+/** Lets the options of {@link Target} stand before the command, as in {@code kvorum --server kv1:8080 get hello}. */
+final class LeadingOptions {
+    /** Each takes one value. */
+    static final Set<String> NAMES =
+            Set.of("--server", "--timeout", "--cacert", "--cert", "--cert-key", "--token-file");
+
+    private LeadingOptions() {}
+
+    /** The same words with those options behind the command, which is where the parser knows them. */
+    static String[] behindCommand(CommandLine root, String[] args) {
+        List<String> words = new ArrayList<>();
+        List<String> options = new ArrayList<>();
+        CommandLine command = root;
+        int at = 0;
+        while (at < args.length && !command.getSubcommands().isEmpty()) {
+            String[] option = args[at].split("=", 2);
+            if (command.getSubcommands().containsKey(args[at])) {
+                command = command.getSubcommands().get(args[at]);
+                words.add(args[at++]);
+            } else if (NAMES.contains(option[0]) && (option.length == 2 || at + 1 < args.length)) {
+                options.add(option.length == 2 ? args[at] : args[at] + "=" + args[at + 1]);
+                at += option.length == 2 ? 1 : 2;
+            } else {
+                break;
+            }
+        }
+        // Help asks no node. And where the command is missing or mistyped, the error should be about that.
+        if (command.getSubcommands().isEmpty() && !command.getCommandSpec().helpCommand()) {
+            words.addAll(options);
+        }
+        words.addAll(Arrays.asList(args).subList(at, args.length));
+        return words.toArray(String[]::new);
+    }
+}
