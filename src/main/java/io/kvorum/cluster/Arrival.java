@@ -2,6 +2,7 @@ package io.kvorum.cluster;
 
 import io.kvorum.cluster.Sighting.State;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.version.Level;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,11 +20,12 @@ import java.util.stream.Stream;
  *
  * @param self this node at its advertised address
  * @param life of its data, as it tells itself from another node of its id
+ * @param speaks the highest level that this node is ready for
  * @param stored the member list on disk, null when there is none
  * @param peers as configured
  * @param join address of a member that is asked to take this node in, null for none
  */
-public record Arrival(Member self, String life, Topology stored, List<Member> peers, String join) {
+public record Arrival(Member self, String life, int speaks, Topology stored, List<Member> peers, String join) {
     /** What to do. */
     public sealed interface Step {}
 
@@ -32,8 +34,14 @@ public record Arrival(Member self, String life, Topology stored, List<Member> pe
      *
      * @param topology to start with
      * @param held the list by which a node whose disk says nothing of that holds all its ranges
+     * @param foundingLevel at which a cluster starts that this node founds now; the first level when it founds none
      */
-    public record Start(Topology topology, Topology held) implements Step {}
+    public record Start(Topology topology, Topology held, int foundingLevel) implements Step {
+        /** In a cluster that exists already. */
+        public Start(Topology topology, Topology held) {
+            this(topology, held, Level.RELEASED.number());
+        }
+    }
 
     /** A member has to take the node in. */
     public record Ask(String address) implements Step {}
@@ -158,9 +166,17 @@ public record Arrival(Member self, String life, Topology stored, List<Member> pe
         boolean isSomebodyStarting = others.stream().anyMatch(one -> one.state() == State.STARTING);
         boolean enough = 2 * missing < founders.members().size();
         if (missing == 0 || (enough && !patient && !isSomebodyStarting)) {
-            return new Start(founders, founders);
+            return new Start(founders, founders, foundingLevel(others));
         }
         return new Wait(details(others), !(patient && (enough || isSomebodyStarting)));
+    }
+
+    /** The highest level that all new nodes speak which are there. Those that come later have to speak it too. */
+    private int foundingLevel(List<Sighting> others) {
+        return others.stream()
+                .filter(one -> one.state() == State.NEW)
+                .mapToInt(Sighting::speaks)
+                .reduce(speaks, Math::min);
     }
 
     /** The list of a cluster that begins with the configuration. */

@@ -23,7 +23,8 @@ import java.util.function.ToIntFunction;
 /**
  * What a node knows of the levels that it and the others speak, require and use, and what follows from that. A level rises in two
  * steps, so that no node which does not speak it can slip in: a node <em>requires</em> a level once every member has said that it
- * speaks it, and <em>uses</em> it once every member has said that it requires it.
+ * speaks it, and <em>uses</em> it once every member has said that it requires it. A node that founds a cluster does not
+ * wait for members that have never run: see {@link #foundingLevel}.
  *
  * <p>On disk one line of JSON; what the node speaks and requires follows from its build and its directory:
  *
@@ -119,6 +120,24 @@ public final class Levels {
     public int usable(Collection<String> members) {
         int required = Math.max(least(members, SpokenLevels::requires), mostUsed(members));
         return Math.max(own.uses(), Math.min(own.requires(), required));
+    }
+
+    /**
+     * What a node that has founded its cluster may require and use, whatever the silent members speak.
+     *
+     * @param agreed the level that all founders spoke; a member that has come since and speaks less lowers it
+     */
+    public int foundingLevel(int agreed) {
+        return heard.keySet().stream().mapToInt(id -> said(id).speaks()).reduce(agreed, Math::min);
+    }
+
+    /**
+     * Whether a node would not understand the forms that this one writes. Cheap when it tells the same as this one, as most do.
+     *
+     * @param told null when it said nothing of levels
+     */
+    public boolean isTooLittle(String told) {
+        return !ownText.equals(told) && SpokenLevels.parse(told).speaks() < own.uses();
     }
 
     /** What a node must speak that wants to become a member: what this node requires, and all members that it has heard. */

@@ -1,14 +1,23 @@
 package io.kvorum.cluster;
 
+import io.kvorum.version.Level;
+
 /**
  * What a node that starts found at an address where it looked for others.
  *
  * @param node id of the node that answered, null when none did
  * @param life of that node's data, null when it did not tell
  * @param topology the one in force there, null but for {@link State#MEMBER}
+ * @param speaks the highest level that a {@link State#NEW} node says it speaks; else the first level
  * @param detail in words, for whoever wonders what this node waits for
  */
-public record Sighting(String address, State state, String node, String life, Topology topology, String detail) {
+public record Sighting(
+        String address, State state, String node, String life, Topology topology, int speaks, String detail) {
+    /** Of a node whose level does not matter. */
+    public Sighting(String address, State state, String node, String life, Topology topology, String detail) {
+        this(address, state, node, life, topology, Level.RELEASED.number(), detail);
+    }
+
     /** Who is there. */
     public enum State {
         /** Nobody answered, or nobody who can be understood. */

@@ -141,11 +141,15 @@ final class PeerGate {
     private void tellLives(Exchange exchange) {
         Lives told = lives.get();
         String caller = exchange.header(NODE);
-        if (told == null || caller == null || !(isMemberOfAny() || caller.equals(node))) {
+        if (told == null || caller == null) {
+            return;
+        }
+        // A new node tells its levels too: the founders of a cluster start at the one that they all speak.
+        exchange.putHeader(LEVEL, levels.get().ownText());
+        if (!(isMemberOfAny() || caller.equals(node))) {
             return;
         }
         exchange.putHeader(LIFE, told.ownText());
-        exchange.putHeader(LEVEL, levels.get().ownText());
         String knownLife = told.knownText(caller);
         if (knownLife != null) {
             exchange.putHeader(KNOWS, knownLife);

@@ -300,6 +300,8 @@ public final class CoordinatorService {
         beat();
         return remembered
                 .compose(done -> storage.save(starting.topology()))
+                // Not sooner: a node without a member list may come to an older cluster at its next start.
+                .onSuccess(saved -> levelWatch.foundedAt(starting.foundingLevel()))
                 .recover(failure -> failure instanceof KvorumException known && known.code() == FailureCode.DISK_FULL
                         // What the next start reads and adds to it comes to the same list, and reads can be served.
                         ? Future.succeededFuture()

@@ -83,6 +83,7 @@ public final class Discovery {
         Arrival arrival = new Arrival(
                 new Member(config.node().id(), address),
                 stored.lives().ownText(),
+                stored.levels().own().speaks(),
                 stored.topology(),
                 config.cluster().peers(),
                 config.cluster().join());

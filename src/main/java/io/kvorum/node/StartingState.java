@@ -16,6 +16,7 @@ import java.util.List;
  * @param settled the last one for which this node held all its key ranges
  * @param lives the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that it speaks and uses, and what it heard of the others'
+ * @param foundingLevel see {@link Arrival.Start}
  * @param voter what it is as a voter; null when it is a new one
  * @param lostRecords whether recovery had to leave records out
  * @param alwaysAlone whether these data never heard of another node, which might have what they lost
@@ -27,6 +28,7 @@ public record StartingState(
         Topology settled,
         Lives lives,
         Levels levels,
+        int foundingLevel,
         VoterState voter,
         boolean lostRecords,
         boolean alwaysAlone,
@@ -52,6 +54,7 @@ public record StartingState(
                 settled,
                 lives,
                 stored.levels(),
+                start.foundingLevel(),
                 StartingVoter.under(config, stored.voter(), stored.ports().disk()),
                 stored.lostRecords(),
                 alwaysAlone(files, List.of(start.topology(), settled), lives, self),

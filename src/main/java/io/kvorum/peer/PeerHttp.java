@@ -2,7 +2,9 @@ package io.kvorum.peer;
 
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
+import io.kvorum.config.BuildVersion;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Entropy;
@@ -35,6 +37,8 @@ final class PeerHttp {
 
     private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
             FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
+
+    private static final String VERSION = BuildVersion.read();
 
     private final Wire wire;
     private final PeerSettings settings;
@@ -102,10 +106,24 @@ final class PeerHttp {
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
                         observer.accept(address, reply);
                     }
-                    return reply.status() / 100 == 2
-                            ? Future.succeededFuture(reply)
-                            : Future.failedFuture(problem(reply));
+                    return reply.status() / 100 == 2 ? requireLevelInUse(reply) : Future.failedFuture(problem(reply));
                 });
+    }
+
+    /**
+     * A member that was down when the others founded the cluster may speak less than they use. It counts as down until it is
+     * upgraded, so that it gets no records and no vote. A node that has left may still hand over its keys.
+     */
+    private Future<Wire.Reply> requireLevelInUse(Wire.Reply reply) {
+        String node = reply.header(InternalHeaders.NODE);
+        String told = reply.header(InternalHeaders.LEVEL);
+        Levels own = levels.get();
+        boolean toldOfItself = node != null && reply.header(InternalHeaders.LIFE) != null;
+        if (!toldOfItself || !own.isTooLittle(told) || !topology.get().isMember(node)) {
+            return Future.succeededFuture(reply);
+        }
+        return Future.failedFuture(new IOException(
+                SpokenLevels.parse(told).tooLittle(node, own.own().uses(), VERSION)));
     }
 
     private Map<String, String> headers(String node, long timeoutMillis) {

@@ -2,6 +2,7 @@ package io.kvorum.peer;
 
 import io.kvorum.cluster.Sighting;
 import io.kvorum.cluster.Sighting.State;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -82,9 +83,16 @@ public final class Scout {
                     null,
                     PeerHttp.problem(reply).getMessage());
         }
+        int speaks = SpokenLevels.parse(reply.header(InternalHeaders.LEVEL)).speaks();
         return NEWCOMER.equals(reply.header(InternalHeaders.EPOCH))
                 ? new Sighting(
-                        address, State.NEW, node, life, null, node + " at " + address + " belongs to no cluster yet")
+                        address,
+                        State.NEW,
+                        node,
+                        life,
+                        null,
+                        speaks,
+                        node + " at " + address + " belongs to no cluster yet")
                 : new Sighting(address, State.STARTING, node, life, null, node + " at " + address + " is starting");
     }
 

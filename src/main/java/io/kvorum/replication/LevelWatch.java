@@ -31,6 +31,7 @@ public final class LevelWatch implements Membership.Listener {
     /** In force, and on disk. Read by scrapes of the metrics too. */
     private volatile Levels levels;
 
+    private int foundingLevel = Level.RELEASED.number();
     private boolean busy;
 
     /** Keeps the levels across restarts, and shows them. */
@@ -53,6 +54,12 @@ public final class LevelWatch implements Membership.Listener {
         this.topology = topology;
         this.levels = levels.heardOf(topology.memberIds());
         this.ports = ports;
+    }
+
+    /** This node has founded its cluster with others that speak this level, and rises to it without waiting for the rest. */
+    public void foundedAt(int level) {
+        foundingLevel = level;
+        goOn();
     }
 
     /** Those in force. Callable from any thread. */
@@ -137,7 +144,8 @@ public final class LevelWatch implements Membership.Listener {
 
     /** Who keeps the members from the highest level that this node speaks, and why; empty when nobody does. */
     public List<String> holdingBack() {
-        return levels.holdingBack(topology.memberIds(), levels.own().speaks());
+        int speaks = levels.own().speaks();
+        return levels.own().uses() < speaks ? levels.holdingBack(topology.memberIds(), speaks) : List.of();
     }
 
     /** Takes the next step if one is due. To be called at the start, and now and then: a disk may have taken nothing before. */
@@ -146,8 +154,9 @@ public final class LevelWatch implements Membership.Listener {
             return;
         }
         List<String> members = topology.memberIds();
-        int due = levels.due(members);
-        int usable = levels.usable(members);
+        int founded = levels.foundingLevel(foundingLevel);
+        int due = Math.max(levels.due(members), founded);
+        int usable = Math.max(levels.usable(members), founded);
         if (!news.isEmpty()) {
             Map<String, String> written = Map.copyOf(news);
             Levels next = levels;

@@ -23,11 +23,11 @@ class ArrivalTest {
     private static final String LIFE = "1-1-00000000000000bb";
 
     private static Arrival named(Topology stored, Member... peers) {
-        return new Arrival(SELF, LIFE, stored, List.of(peers), null);
+        return new Arrival(SELF, LIFE, 1, stored, List.of(peers), null);
     }
 
     private static Arrival joining(Topology stored) {
-        return new Arrival(SELF, LIFE, stored, List.of(), NODE1.address());
+        return new Arrival(SELF, LIFE, 1, stored, List.of(), NODE1.address());
     }
 
     private static Sighting member(Member node, Topology topology) {
@@ -36,6 +36,10 @@ class ArrivalTest {
 
     private static Sighting one(Member node, State state) {
         return new Sighting(node.address(), state, node.id(), null, null, node.id() + " is " + state);
+    }
+
+    private static Sighting speaking(Member node, int level) {
+        return new Sighting(node.address(), State.NEW, node.id(), null, null, level, "");
     }
 
     private static Sighting nobody(Member node) {
@@ -89,6 +93,25 @@ class ArrivalTest {
         List<Sighting> half = List.of(one(NODE1, State.NEW), nobody(NODE2), nobody(NODE3));
         assertThat(mayTakeLong(arrival.next(half, true))).isTrue();
         assertThat(mayTakeLong(arrival.next(half, false))).isTrue();
+    }
+
+    @Test
+    void a_cluster_starts_at_the_highest_level_that_the_founders_speak_which_are_there() {
+        Arrival arrival = new Arrival(SELF, LIFE, 5, null, List.of(NODE1, NODE2, NODE3), null);
+        assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 6), nobody(NODE3)), false))
+                .isEqualTo(new Start(ALL, ALL, 5));
+        assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 3), nobody(NODE3)), false))
+                .isEqualTo(new Start(ALL, ALL, 3));
+    }
+
+    @Test
+    void a_node_that_has_or_finds_a_member_list_founds_nothing() {
+        List<Member> peers = List.of(NODE1, NODE2, NODE3);
+        List<Sighting> allNew = List.of(speaking(NODE1, 5), speaking(NODE2, 5), nobody(NODE3));
+        assertThat(new Arrival(SELF, LIFE, 5, ALL, peers, null).next(allNew, false))
+                .isEqualTo(new Start(ALL, ALL, 1));
+        assertThat(new Arrival(SELF, LIFE, 5, null, peers, null).next(List.of(member(NODE1, ALL)), false))
+                .isEqualTo(new Start(ALL, ALONE, 1));
     }
 
     @Test

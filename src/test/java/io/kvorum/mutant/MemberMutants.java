@@ -10,7 +10,25 @@ final class MemberMutants {
     private static final String RENEWAL = "            ports.renewActor().run();\n";
     private static final String BEHIND = "        transfer.lost();\n        storage.renewActor();\n";
 
+    private static final String FOUNDING = "sim.FoundingTest";
+    private static final String START_TOGETHER = "the founders of a random cluster all start together";
+
     static final List<Mutant> ALL = List.of(
+            Mutant.of("founders-wait-for-all", "A new cluster stays at the first level until every member has run.")
+                    .in("cluster/Arrival.java", "founders, founders, foundingLevel(others)", "founders, founders")
+                    .caughtByTest(FOUNDING, START_TOGETHER),
+            Mutant.of("founded-above-a-founder", "A cluster starts at a level that one of its founders does not speak.")
+                    .in("cluster/Arrival.java", ".reduce(speaks, Math::min)", ".reduce(speaks, Math::max)")
+                    .caughtByTest(
+                            "cluster.ArrivalTest", "a simulated founder is mostly heard before the level is used"),
+            Mutant.of(
+                            "founded-above-a-latecomer",
+                            "A founder goes on rising although a member has come that speaks less.")
+                    .in("cluster/Levels.java", ".reduce(agreed, Math::min)", ".reduce(agreed, Math::max)")
+                    .caughtByTest("replication.LevelWatchTest", "the member must come within two writes to the disk"),
+            Mutant.of("older-member-counts", "The answers of a member count that speaks less than the cluster uses.")
+                    .in("peer/PeerHttp.java", "!own.isTooLittle(told)", "true")
+                    .caughtByTest(FOUNDING, START_TOGETHER),
             Mutant.of("older-change-of-members-wins", "Of two entries for one node a merge keeps the older.")
                     .in(
                             "cluster/MemberEntry.java",

@@ -61,7 +61,7 @@ class CoordinatorServiceTest {
         Levels levels = Levels.of("node1", new SpokenLevels(1, 1, 1, 1));
         CoordinatorService service = new CoordinatorService(
                 config,
-                new StartingState(topology, topology, lives, levels, null, false, false, false, List.of()),
+                new StartingState(topology, topology, lives, levels, 1, null, false, false, false, List.of()),
                 NODE1.address(),
                 view,
                 new CoordinatorService.Ports(

@@ -69,7 +69,7 @@ class DiscoveryTest {
 
     @Test
     void a_join_that_was_not_answered_in_time_is_asked_for_again_until_the_list_names_the_node() {
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, null, List.of(), NODE1.address()))
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()))
                 .run();
         time.advance(60_000);
         assertThat(start.isComplete()).isFalse();
@@ -93,8 +93,8 @@ class DiscoveryTest {
         world.put(NODE1.address(), call -> member(NODE1.id(), LIFE, both));
         world.put("x:1", call -> member(SELF.id(), "1-7-00000000000000cc", both));
 
-        Future<Arrival.Start> start =
-                discovery(new Arrival(SELF, LIFE, null, List.of(NODE1), null)).run();
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null))
+                .run();
 
         time.advance(1_000);
         assertThat(start.isComplete()).isFalse();
@@ -112,7 +112,7 @@ class DiscoveryTest {
 
     @Test
     void whoever_waits_for_a_start_hears_that_it_was_stopped() {
-        Discovery discovery = discovery(new Arrival(SELF, LIFE, null, List.of(), NODE1.address()));
+        Discovery discovery = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()));
         Future<Arrival.Start> start = discovery.run();
         discovery.stop();
         assertThat(start.failed()).isTrue();
@@ -123,7 +123,7 @@ class DiscoveryTest {
     @Test
     void a_founder_that_waits_logs_again_when_its_reason_changes() {
         try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
-            discovery(new Arrival(SELF, LIFE, null, List.of(NODE1), null)).run();
+            discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null)).run();
             time.advance(60_000);
             assertThat(log.all()).hasSize(1);
 

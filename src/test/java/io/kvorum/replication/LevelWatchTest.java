@@ -88,6 +88,27 @@ class LevelWatchTest implements LevelWatch.Ports {
     }
 
     @Test
+    void a_founder_rises_without_the_members_that_have_never_run() {
+        LevelWatch watch = watch(TWO);
+        watch.foundedAt(2);
+        written();
+        written();
+        assertThat(done).containsExactly("directory 2", "uses 2, heard []", "risen to 2");
+        assertThat(watch.holdingBack()).isEmpty();
+    }
+
+    @Test
+    void a_founder_does_not_use_the_level_when_an_older_member_has_come_meanwhile() {
+        LevelWatch watch = watch(TWO);
+        watch.foundedAt(2);
+        watch.hear("node2", null);
+        written();
+        written();
+        assertThat(disk).isEmpty();
+        assertThat(told.own().uses()).isEqualTo(1);
+    }
+
+    @Test
     void what_a_disk_did_not_take_is_tried_again() {
         LevelWatch watch = watch(ALONE);
         watch.goOn();

@@ -49,6 +49,11 @@ final class MemberScript {
     private Pattern dropped = Pattern.compile("");
 
     MemberScript(int founders, int n, SimBuild build) {
+        this(founders, n, Collections.nCopies(NODES, build));
+        start(IntStream.rangeClosed(1, founders).toArray());
+    }
+
+    private MemberScript(int founders, int n, List<SimBuild> builds) {
         int majority = VoterList.majorityOf(n);
         SimSettings settings = new SimSettings(
                 founders,
@@ -69,7 +74,7 @@ final class MemberScript {
                 0,
                 0,
                 0);
-        cluster = new SimCluster(settings, Collections.nCopies(NODES, build), 1, null);
+        cluster = new SimCluster(settings, builds, 1, null);
         cluster.network().holdBy((from, call, send) -> {
             calls.add(call.path());
             String to = cluster.nodeAt(call.address()).id();
@@ -77,7 +82,11 @@ final class MemberScript {
                             (from + ">" + to).replace("node", "") + call.path().replace("/internal/", " "))
                     .matches();
         });
-        start(IntStream.rangeClosed(1, founders).toArray());
+    }
+
+    /** Three new nodes of today's build that name each other. None has been started. */
+    static MemberScript beforeFirstStart() {
+        return new MemberScript(3, 3, Collections.nCopies(NODES, SimBuild.TODAY));
     }
 
     /** Nodes with three replicas a key, at rest under their first voter list. */
@@ -137,6 +146,10 @@ final class MemberScript {
 
     String put(int at, String key, String value) {
         return text(write(at, key, value, RequestOptions.NONE).map("written"));
+    }
+
+    String put(int at, String key, String value, RequestOptions options) {
+        return text(write(at, key, value, options).map("written"));
     }
 
     private Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
