@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Somebody who proves it by a token or by a client certificate.
+ * Somebody who proves it by a token, a client certificate or a JWT. Exactly one of these is named.
  *
- * @param sha256 of the token, in hex digits; null for a certificate
- * @param commonName of the certificate's subject; null for a token
+ * @param sha256 of the token, in hex digits; or null
+ * @param commonName of the certificate's subject; or null
+ * @param jwtSubject the claim {@code sub} of the identity provider's JWTs; or null
  * @param expires null for never
  * @param revoked such an account stays in the file: without the last one the node would let everybody in
  * @param changedBy who created or revoked it, in their own words, for the audit trail; null when nobody said
@@ -18,6 +20,7 @@ public record Account(
         String name,
         String sha256,
         String commonName,
+        String jwtSubject,
         Rights rights,
         Instant expires,
         boolean revoked,
@@ -32,9 +35,9 @@ public record Account(
             throw new IllegalArgumentException(
                     "the name of an account is 1 to 64 letters, digits, dots, dashes, underscores or @, the first a letter or digit");
         }
-        if ((sha256 == null) == (commonName == null)) {
+        if (Stream.of(sha256, commonName, jwtSubject).filter(Objects::nonNull).count() != 1) {
             throw new IllegalArgumentException(
-                    "an account has either the \"sha256\" of a token or the \"commonName\" of a certificate");
+                    "an account has either the \"sha256\" of a token, the \"commonName\" of a certificate, or a \"jwtSubject\"");
         }
         if (sha256 != null && !SHA256.matcher(sha256).matches()) {
             throw new IllegalArgumentException(
@@ -43,8 +46,20 @@ public record Account(
         sha256 = sha256 == null ? null : sha256.toLowerCase(Locale.ROOT);
     }
 
+    /** An account of a token or a certificate. */
+    public Account(
+            String name,
+            String sha256,
+            String commonName,
+            Rights rights,
+            Instant expires,
+            boolean revoked,
+            String changedBy) {
+        this(name, sha256, commonName, null, rights, expires, revoked, changedBy);
+    }
+
     public Account revokedBy(String who) {
-        return new Account(name, sha256, commonName, rights, expires, true, who);
+        return new Account(name, sha256, commonName, jwtSubject, rights, expires, true, who);
     }
 
     public boolean hasExpired(long wallMillis) {

@@ -16,13 +16,16 @@ public final class Accounts {
 
     private final Map<String, Account> byName = new TreeMap<>();
     private final Map<String, Account> byCommonName = new HashMap<>();
+    private final Map<String, Account> byJwtSubject = new HashMap<>();
     private final Map<Hash, Account> byHash = new HashMap<>();
 
-    /** @throws IllegalArgumentException when two have the same name, token or certificate */
+    /** @throws IllegalArgumentException when two have the same name, token, certificate or JWT subject */
     public Accounts(Collection<Account> accounts) {
         for (Account account : accounts) {
             requireFirst(byName.put(account.name(), account), account, "name");
-            if (account.sha256() == null) {
+            if (account.jwtSubject() != null) {
+                requireFirst(byJwtSubject.put(account.jwtSubject(), account), account, "JWT subject");
+            } else if (account.sha256() == null) {
                 requireFirst(byCommonName.put(account.commonName(), account), account, "common name");
             } else {
                 requireFirst(
@@ -62,6 +65,11 @@ public final class Accounts {
         return byCommonName.get(commonName);
     }
 
+    /** The account of a JWT that the identity provider has signed, null when there is none. */
+    public Account ofJwtSubject(String subject) {
+        return byJwtSubject.get(subject);
+    }
+
     /** These and that one, in place of one of the same name. */
     public Accounts with(Account account) {
         Map<String, Account> all = new TreeMap<>(byName);
@@ -73,7 +81,14 @@ public final class Accounts {
     public String digest() {
         List<Account> unsigned = byName.values().stream()
                 .map(one -> new Account(
-                        one.name(), one.sha256(), one.commonName(), one.rights(), one.expires(), one.revoked(), null))
+                        one.name(),
+                        one.sha256(),
+                        one.commonName(),
+                        one.jwtSubject(),
+                        one.rights(),
+                        one.expires(),
+                        one.revoked(),
+                        null))
                 .toList();
         return Tokens.sha256(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS);
     }

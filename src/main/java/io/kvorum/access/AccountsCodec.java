@@ -28,7 +28,7 @@ public final class AccountsCodec {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
     private static final List<String> MEMBERS =
-            List.of("name", "sha256", "commonName", "rights", "expires", "revoked", "changedBy");
+            List.of("name", "sha256", "commonName", "jwtSubject", "rights", "expires", "revoked", "changedBy");
 
     private AccountsCodec() {}
 
@@ -42,6 +42,7 @@ public final class AccountsCodec {
         ObjectNode json = JSON.createObjectNode().put("name", account.name());
         putIfThere(json, "sha256", account.sha256());
         putIfThere(json, "commonName", account.commonName());
+        putIfThere(json, "jwtSubject", account.jwtSubject());
         ArrayNode rights = json.putArray("rights");
         account.rights().words().forEach(rights::add);
         putIfThere(json, "expires", account.expires());
@@ -105,6 +106,7 @@ public final class AccountsCodec {
                 text(json, "name"),
                 text(json, "sha256"),
                 text(json, "commonName"),
+                text(json, "jwtSubject"),
                 rights(json.path("rights")),
                 moment(text(json, "expires")),
                 json.path("revoked").booleanValue(),

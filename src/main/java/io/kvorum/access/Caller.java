@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Who sent a request. What it refuses depends on the key's name alone, so no refusal tells whether a key exists.
  *
- * @param name of the account, subject of the JWT or id of the node; null for nobody
+ * @param name of the account, subject of a JWT that has none, or id of the node; null for nobody
  */
 public record Caller(Kind kind, String name, Rights rights) {
     /** Who proved nothing, where nothing is asked. */

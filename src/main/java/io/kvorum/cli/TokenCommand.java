@@ -74,6 +74,7 @@ final class TokenCommand {
                         .put("name", account.name())
                         .put("state", state(account, now))
                         .put("commonName", account.commonName())
+                        .put("jwtSubject", account.jwtSubject())
                         .put("expires", Objects.toString(account.expires(), null))
                         .put("rights", new JsonArray(account.rights().words()))
                         .put("changedBy", account.changedBy()));
@@ -87,12 +88,19 @@ final class TokenCommand {
                 table.row(
                         account.name(),
                         state(account, now),
-                        account.commonName() == null ? "token" : quoted("CN=" + account.commonName()),
+                        proof(account),
                         account.expires(),
                         account.rights().words().stream().map(Listing::quoted).collect(Collectors.joining(",")),
                         account.changedBy() == null ? null : quoted(account.changedBy()));
             }
             return table;
+        }
+
+        private static String proof(Account account) {
+            if (account.jwtSubject() != null) {
+                return quoted("sub=" + account.jwtSubject());
+            }
+            return account.commonName() == null ? "token" : quoted("CN=" + account.commonName());
         }
 
         /** A prefix must not pass for another right, column or row. */

@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
 import io.kvorum.access.Rights;
 import io.kvorum.access.Tokens;
 import io.kvorum.failure.FailureCode.Exit;
@@ -33,14 +34,16 @@ import picocli.CommandLine.Spec;
             "0:the account is in the file",
             ExitStatusHelp.ACCOUNTS_FILE,
             ExitStatusHelp.USAGE,
-            "4:the account exists"
+            "4:an account with this name or JWT subject exists"
         },
         footer = {
             "%nExamples:",
             "  kvorum token create shop --read shop/ --write shop/ --expires 90d",
             "  kvorum token create admin --all --file /etc/kvorum/accounts.json",
             "  kvorum token create backup --read \"\"",
-            "  kvorum token create prometheus --monitor --common-name prometheus"
+            "  kvorum token create prometheus --monitor --common-name prometheus",
+            "  kvorum token create cart --read cart/ \\",
+            "    --jwt-subject system:serviceaccount:shop:cart"
         })
 final class TokenCreateCommand implements Runnable {
     private final Console console;
@@ -84,6 +87,13 @@ final class TokenCreateCommand implements Runnable {
             description = "No token: the account is whoever has a client certificate with this common name.")
     private String commonName;
 
+    @Option(
+            names = "--jwt-subject",
+            paramLabel = "SUB",
+            description =
+                    "No token: the account is whoever has a JWT of the nodes' identity provider with this claim sub.")
+    private String jwtSubject;
+
     @Mixin
     private AccountsOption accounts;
 
@@ -94,7 +104,7 @@ final class TokenCreateCommand implements Runnable {
     @Override
     public void run() {
         long now = new SystemClock().wallMillis();
-        String token = commonName == null ? Tokens.create(new SecureEntropy()) : null;
+        String token = commonName == null && jwtSubject == null ? Tokens.create(new SecureEntropy()) : null;
         Account account = account(token, now);
         NamedFile file = accounts.find(console);
         boolean isFirst = Files.notExists(file.path());
@@ -107,6 +117,7 @@ final class TokenCreateCommand implements Runnable {
                         "The account " + name + " exists in " + file.path()
                                 + "; choose another name, or end it first: kvorum token revoke " + name);
             }
+            requireFreeSubject(before);
             return account;
         });
         if (token != null) {
@@ -115,7 +126,26 @@ final class TokenCreateCommand implements Runnable {
         explain(account, file.path(), isFirst);
     }
 
+    /** An account that has ended keeps its subject, whose JWTs would otherwise get the rights that they claim. */
+    private void requireFreeSubject(Accounts before) {
+        Account other = jwtSubject == null ? null : before.ofJwtSubject(jwtSubject);
+        if (other != null && !other.name().equals(name)) {
+            throw new CliException(
+                    Exit.CONFLICT,
+                    "account_exists",
+                    "The account " + other.name()
+                            + " has this subject; to change its rights, revoke it and create it again under that name");
+        }
+    }
+
     private Account account(String token, long now) {
+        if (commonName != null && jwtSubject != null) {
+            throw usage("An account has either a --common-name or a --jwt-subject; create one for each");
+        }
+        if (jwtSubject != null && (jwtSubject.isBlank() || jwtSubject.endsWith("*"))) {
+            throw usage(
+                    "--jwt-subject takes one whole claim sub, like system:serviceaccount:shop:cart, and no pattern");
+        }
         if (commonName != null && (commonName.isBlank() || commonName.matches("(?i)/?CN *=.*"))) {
             throw usage("--common-name takes the name alone: shop for the subject CN=shop");
         }
@@ -124,6 +154,7 @@ final class TokenCreateCommand implements Runnable {
                     name,
                     token == null ? null : Tokens.sha256(token),
                     commonName,
+                    jwtSubject,
                     rights(),
                     end(now),
                     false,
@@ -184,9 +215,7 @@ final class TokenCreateCommand implements Runnable {
                 + (account.expires() == null
                         ? ", which never expires. "
                         : ", which expires at " + account.expires() + ". ")
-                + (commonName == null
-                        ? "The token is shown only now; clients take it by KVORUM_TOKEN or --token-file."
-                        : "It has no token; clients show their certificate by --cert and --key."));
+                + howToLogIn());
         if (read.contains("")) {
             console.tell("Every key begins with the empty prefix: " + name + " may read ALL keys.");
         }
@@ -198,6 +227,16 @@ final class TokenCreateCommand implements Runnable {
                         ? ", let the node's user read it, and start the node with --set access.accountsFile="
                                 + file.toAbsolutePath()
                         : ". A node whose access.accountsFile names it needs no restart."));
+    }
+
+    private String howToLogIn() {
+        if (jwtSubject != null) {
+            return "It has no token; clients send their JWT by --token-file. All nodes need jwt.keysFile, and version 0.3.0 or"
+                    + " later: older ones refuse this whole file.";
+        }
+        return commonName == null
+                ? "The token is shown only now; clients take it by KVORUM_TOKEN or --token-file."
+                : "It has no token; clients show their certificate by --cert and --key.";
     }
 
     private ParameterException usage(String sentence) {

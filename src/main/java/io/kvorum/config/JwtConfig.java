@@ -29,7 +29,7 @@ public record JwtConfig(String keysFile, String issuer, String audience, String 
             "jwt.rightsClaim",
             TEXT,
             "kvorum",
-            "The claim that lists the rights, such as read:shop/ and monitor. Dots lead into nested objects.");
+            "The claim that lists the rights, such as read:shop/ and monitor. Dots lead into nested objects, whose names may have dots too.");
 
     static final JwtConfig DEFAULT = new JwtConfig(
             KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());

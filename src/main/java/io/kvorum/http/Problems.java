@@ -2,6 +2,7 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.guard.TokenFault;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.request.ProblemJson;
 import io.vertx.core.http.HttpHeaders;
@@ -21,7 +22,9 @@ final class Problems {
     /** The answer to an exchange that failed with this. */
     static Answer answer(Exchange exchange, KvorumException problem) {
         if (problem.code() == FailureCode.UNAUTHENTICATED) {
-            exchange.putHeader("WWW-Authenticate", "Bearer realm=\"kvorum\"");
+            // Upon this error of RFC 6750, section 3.1, OAuth libraries fetch a new token.
+            String error = TokenFault.isCauseOf(problem) ? ", error=\"invalid_token\"" : "";
+            exchange.putHeader("WWW-Authenticate", "Bearer realm=\"kvorum\"" + error);
         }
         if (problem.code().status() == UNAVAILABLE || problem.code() == FailureCode.TOO_MANY_FAILED_LOGINS) {
             exchange.putHeader(RETRY_AFTER, "1");

@@ -79,6 +79,25 @@ class TokenCommandTest extends CliTest {
     }
 
     @Test
+    void an_account_of_a_jwt_subject_has_no_token_and_keeps_the_subject_to_itself() throws IOException {
+        String subject = "system:serviceaccount:shop:cart";
+        assertThat(token("create cart --read cart/ --jwt-subject " + subject).out())
+                .isEmpty();
+        assertThat(token("list").out()).contains("sub=" + subject);
+        assertThat(token("list -o json").out()).contains(subject);
+
+        token("revoke cart");
+        assertThat(accounts().ofJwtSubject(subject).revoked()).isTrue();
+        assertThat(token("create other --all --jwt-subject " + subject)
+                        .failed(4, "account_exists")
+                        .err())
+                .contains("cart");
+
+        token("create cart --monitor --jwt-subject " + subject);
+        assertThat(accounts().ofJwtSubject(subject).rights().words()).containsExactly("monitor");
+    }
+
+    @Test
     void a_name_is_free_again_when_its_account_has_ended() throws IOException {
         Files.writeString(
                 file(),
@@ -104,6 +123,8 @@ class TokenCommandTest extends CliTest {
                 "a/b --all | letters",
                 "shop --all --expires 90 | a time from",
                 "shop --all --expires 2001-01-01 | future",
+                "shop --all --jwt-subject system:serviceaccount:shop:* | no pattern",
+                "shop --all --jwt-subject a --common-name b | either",
                 "shop --all --common-name CN=shop | name alone"
             })
     void a_slip_makes_no_account(String words, String hint) {

@@ -117,11 +117,20 @@ public final class AccessControl {
                         account.rights().words(),
                         "expires",
                         account.expires());
+                warnOfMissingProvider(account);
             }
         }
         before.all().stream()
                 .filter(account -> now.named(account.name()) == null)
                 .forEach(account -> Audit.event("account_removed", "account", account.name()));
+    }
+
+    private void warnOfMissingProvider(Account account) {
+        if (jwts == null && account.jwtSubject() != null && !account.revoked()) {
+            LOG.warn(
+                    "The account {} names the subject of a JWT, but this node takes no JWTs; set jwt.keysFile, jwt.issuer and jwt.audience",
+                    account.name());
+        }
     }
 
     /** Whether a client without an account is refused. */

@@ -24,9 +24,11 @@ final class JwtKeys {
             Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \\1-----");
     private static final Map<String, String> BY_CURVE =
             Map.of("P-256", "ES256", "P-384", "ES384", "P-521", "ES512", "Ed25519", "EdDSA");
+    private static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
     /** Of public keys alone: with {@code none} or a shared secret, whoever can check a token can make one. */
-    private static final List<String> ALGORITHMS =
-            List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
+    private static final List<String> ALGORITHMS = Stream.concat(
+                    RSA_ALGORITHMS.stream(), BY_CURVE.values().stream().sorted())
+            .toList();
 
     /** @param id null when the key has none */
     private record Key(String algorithm, String id, JWTAuth verifier) {}
@@ -62,20 +64,33 @@ final class JwtKeys {
         }
     }
 
-    /** Providers list keys for encryption too, and some name no algorithm. */
+    /** Providers list keys for encryption too. A key that names no algorithm serves all that it fits. */
     private void addJwk(Vertx vertx, JsonObject jwk) {
-        String usual =
-                "RSA".equals(jwk.getString("kty")) ? "RS256" : BY_CURVE.getOrDefault(jwk.getString("crv", ""), "");
-        String algorithm = jwk.getString("alg", usual);
-        boolean hasKey = !usual.isEmpty() && (jwk.containsKey("n") || jwk.containsKey("x"));
-        if (hasKey && ALGORITHMS.contains(algorithm) && "sig".equals(jwk.getString("use", "sig"))) {
-            JsonObject bare = new JsonObject().put("alg", algorithm).put("use", "sig");
-            Stream.of("kty", "crv", "n", "e", "x", "y")
-                    .filter(jwk::containsKey)
-                    .forEach(member -> bare.put(member, jwk.getValue(member)));
-            verifier(vertx, new JWTAuthOptions().addJwk(bare))
-                    .ifPresent(verifier -> keys.add(new Key(algorithm, jwk.getString("kid"), verifier)));
+        boolean hasKey = jwk.containsKey("n") || jwk.containsKey("x");
+        if (!hasKey || !allows(jwk, "use", "sig")) {
+            return;
         }
+        for (String algorithm : fittingAlgorithms(jwk)) {
+            if (allows(jwk, "alg", algorithm)) {
+                JsonObject bare = new JsonObject().put("alg", algorithm).put("use", "sig");
+                Stream.of("kty", "crv", "n", "e", "x", "y")
+                        .filter(member -> jwk.getValue(member) != null)
+                        .forEach(member -> bare.put(member, jwk.getValue(member)));
+                verifier(vertx, new JWTAuthOptions().addJwk(bare))
+                        .ifPresent(verifier -> keys.add(new Key(algorithm, jwk.getString("kid"), verifier)));
+            }
+        }
+    }
+
+    private static boolean allows(JsonObject jwk, String member, String value) {
+        return jwk.getValue(member) == null || value.equals(jwk.getValue(member));
+    }
+
+    private static List<String> fittingAlgorithms(JsonObject jwk) {
+        return "RSA".equals(jwk.getValue("kty"))
+                ? RSA_ALGORITHMS
+                : Stream.ofNullable(BY_CURVE.get(String.valueOf(jwk.getValue("crv"))))
+                        .toList();
     }
 
     /** PEM names no algorithm, so the key serves all that it fits. */

@@ -68,7 +68,7 @@ final class Jwts {
     }
 
     /**
-     * Whom a token stands for.
+     * Whom a token stands for: its {@code sub}, with the rights that it claims.
      *
      * @param address from which it came
      * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED or TOO_MANY_FAILED_LOGINS
@@ -80,14 +80,16 @@ final class Jwts {
             kept.remove(kept.keySet().iterator().next());
         }
         if (verdict.fault() != null) {
-            throw need.unauthenticated("The JWT " + verdict.fault());
+            throw TokenFault.INVALID.refusal(need, "The JWT " + verdict.fault());
         }
         long now = clock.wallMillis();
         if (now - leewayMillis >= verdict.untilMillis()) {
-            throw need.unauthenticated("The JWT of " + verdict.caller().name() + " has expired; get a new one");
+            throw TokenFault.EXPIRED.refusal(
+                    need, "The JWT of " + verdict.caller().name() + " has expired; get a new one");
         }
         if (now + leewayMillis < verdict.fromMillis()) {
-            throw need.unauthenticated("The JWT is not valid yet (nbf); compare the clocks of node and provider");
+            throw TokenFault.NOT_YET_VALID.refusal(
+                    need, "The JWT is not valid yet (nbf); compare the clocks of node and provider");
         }
         return verdict.caller();
     }
@@ -118,14 +120,23 @@ final class Jwts {
         return new Verdict(caller, from.doubleValue() * 1_000, until.doubleValue() * 1_000, null);
     }
 
-    /** The name as a whole comes first: some providers want a URL for it. */
-    private static Object claim(JsonObject claims, String name) {
-        int dot = name.indexOf('.');
-        return !claims.containsKey(name)
-                        && dot > 0
-                        && claims.getValue(name.substring(0, dot)) instanceof JsonObject inner
-                ? claim(inner, name.substring(dot + 1))
-                : claims.getValue(name);
+    /**
+     * Null when there is none. A dot may lead into an object or be part of a name, as in {@code resource_access.kv.example.com.roles}.
+     * The path as one name comes first, then each dot from the left.
+     */
+    private static Object claim(JsonObject claims, String path) {
+        if (claims.containsKey(path)) {
+            return claims.getValue(path);
+        }
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            Object found = claims.getValue(path.substring(0, dot)) instanceof JsonObject inner
+                    ? claim(inner, path.substring(dot + 1))
+                    : null;
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
     /** Of an array, or of a string with spaces as {@code scope} is one. */

@@ -7,6 +7,7 @@ import io.kvorum.access.Accounts;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
 import io.kvorum.access.Tokens;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -62,7 +63,7 @@ final class Logins {
      * The account; null when the request names none.
      *
      * @param certified null without a certificate
-     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
+     * @throws KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
      */
     Caller caller(HttpServerRequest request, Certified certified, Need need) {
         String header = request.headers().get(HttpHeaders.AUTHORIZATION);
@@ -91,20 +92,29 @@ final class Logins {
             return valid(account, Caller.Kind.TOKEN, need);
         }
         if (control.jwts() != null && token.indexOf('.') >= 0) {
-            return control.jwts().caller(token, sha256, request.remoteAddress().hostAddress(), need);
+            Caller claimed =
+                    control.jwts().caller(token, sha256, request.remoteAddress().hostAddress(), need);
+            // An account goes before the claims, so that the operator can narrow or revoke what a provider grants.
+            Account named = accounts.ofJwtSubject(claimed.name());
+            return named == null ? claimed : valid(named, Caller.Kind.JWT, need);
         }
-        throw need.unauthenticated(
+        throw TokenFault.INVALID.refusal(
+                need,
                 "This node knows no such token: see that it is whole, and that the accounts have been copied to every node");
     }
 
     private Caller valid(Account account, Caller.Kind kind, Need need) {
         if (account.revoked()) {
-            throw need.unauthenticated("The account " + account.name() + " is revoked; ask the operator for a new one");
+            throw ended(account, "is revoked", kind, need);
         }
         if (account.expires() != null && account.hasExpired(clock.wallMillis())) {
-            throw need.unauthenticated("The account " + account.name() + " expired at " + account.expires()
-                    + "; ask the operator for a new one");
+            throw ended(account, "expired at " + account.expires(), kind, need);
         }
         return new Caller(kind, account.name(), account.rights());
+    }
+
+    private static KvorumException ended(Account account, String how, Caller.Kind kind, Need need) {
+        String why = "The account " + account.name() + " " + how + "; ask the operator for a new one";
+        return kind == Caller.Kind.CERTIFICATE ? need.unauthenticated(why) : TokenFault.INVALID.refusal(need, why);
     }
 }

@@ -85,6 +85,7 @@ public final class Visit {
     public FailedLogins.Penalty penalty(Throwable failure) {
         if (failure instanceof KvorumException refusal
                 && refusal.code() == FailureCode.UNAUTHENTICATED
+                && !TokenFault.isOnlyUntimely(refusal)
                 && request.headers().contains(HttpHeaders.AUTHORIZATION)) {
             return guard.control().failedLogins().add(address(), refusal);
         }
