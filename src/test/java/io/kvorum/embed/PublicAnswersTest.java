@@ -1,14 +1,13 @@
 package io.kvorum.embed;
 
+import static io.kvorum.embed.Answers.JSON;
 import static io.kvorum.testing.Futures.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.config.ConfigLoader;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.PublicList;
-import io.kvorum.testing.RawHttp;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -16,10 +15,6 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that were written against the released build find in today's answers and metrics all that they look for. */
 class PublicAnswersTest {
-    private static final String JSON = "application/json";
-    private static final Pattern SERIES = Pattern.compile("(?m)^((?:kvorum|process|jvm_memory)_\\w+(?:\\{[^}]*})?) ");
-
     @TempDir
     static Path directory;
 
@@ -77,43 +69,9 @@ class PublicAnswersTest {
         return "http://localhost:" + NODES.get(0).port() + path;
     }
 
-    /** What an answer offers, each line after the request and its status: headers of Kvorum's own, and members of the body. */
-    private static final class Asked {
-        private final Set<String> lines = new TreeSet<>();
-
-        void http(String request, String type, String body) {
-            String[] words = request.split(" ", 2);
-            byte[] bytes = body.isEmpty() ? null : body.getBytes(UTF_8);
-            RawHttp.Answer answer =
-                    RawHttp.send(NODES.get(0).port(), words[0], words[1], bytes, "Content-Type", type, "Accept", "*/*");
-            String line = request + " is " + answer.status();
-            lines.add(line);
-            answer.headers().keySet().stream()
-                    .filter(header -> header.matches("x-.*|allow|retry-after"))
-                    .forEach(header -> lines.add(line + ", header " + header));
-            if (answer.header("Content-Type") != null
-                    && answer.header("Content-Type").contains("json")
-                    && answer.body().length > 0) {
-                add(line, answer.json());
-            }
-        }
-
-        void bus(String action, JsonObject message) {
-            JsonObject answer = await(vertx.eventBus().<JsonObject>request("kvorum.node1.kv." + action, message))
-                    .body();
-            add(action + " " + message.encode(), answer);
-        }
-
-        private void add(String line, JsonObject answer) {
-            for (String member : PublicList.members(answer)) {
-                lines.add(line + ", " + member.replaceAll("node\\d(@[0-9a-f]+)?", "<node>"));
-            }
-        }
-    }
-
     @Test
     void every_route_answers_with_all_that_it_had_in_the_release() {
-        Asked asked = new Asked();
+        Answers asked = new Answers(vertx, NODES.get(0).port());
         asked.http("PUT /kv/a", JSON, "{\"value\":\"one\"}");
         asked.http("GET /kv/a", JSON, "");
         asked.http("HEAD /kv/a", JSON, "");
@@ -133,12 +91,12 @@ class PublicAnswersTest {
         asked.http("GET /health/live", JSON, "");
         asked.http("GET /health/ready", JSON, "");
         asked.http("GET /metrics", JSON, "");
-        PublicList.mustBeAmong(asked.lines, "answers");
+        PublicList.mustBeAmong(asked.lines(), "answers");
     }
 
     @Test
     void every_message_on_the_event_bus_is_answered_as_in_the_release() {
-        Asked asked = new Asked();
+        Answers asked = new Answers(vertx, NODES.get(0).port());
         JsonObject key = new JsonObject().put("key", "b");
         asked.bus("put", key.copy().put("value", "one").put("w", "all").put("timeoutMs", 20_000));
         asked.bus("get", key.copy().put("r", "all"));
@@ -152,18 +110,12 @@ class PublicAnswersTest {
         asked.bus("delete", key);
         asked.bus("get", key.copy().put("r", "quorum"));
         asked.bus("get", key.copy().put("r", 4));
-        PublicList.mustBeAmong(asked.lines, "messages");
+        PublicList.mustBeAmong(asked.lines(), "messages");
     }
 
     @Test
     void every_series_of_the_release_is_among_the_metrics() {
         assertThat(Http.put(url("/kv/c"), "one").status()).isEqualTo(200);
-        Set<String> series = new TreeSet<>();
-        for (MatchResult found :
-                SERIES.matcher(Http.get(url("/metrics")).body()).results().toList()) {
-            // Alarms ask for certain kinds and results. All other values tell of this cluster.
-            series.add(found.group(1).replaceAll("(?<!\\b(kind|result))=\"[^\"]*\"", ""));
-        }
-        PublicList.mustBeAmong(series, "metrics");
+        PublicList.mustBeAmong(Answers.series(Http.get(url("/metrics")).body()), "metrics");
     }
 }

@@ -26,6 +26,8 @@ class PublicImageTest {
                         found("Dockerfile", "^(USER|ENV|WORKDIR|VOLUME|EXPOSE|STOPSIGNAL|CMD) [^\\\\\n]*[^ \\\\\n]"),
                         found("Dockerfile", "/app/[a-z.]+"),
                         found("compose.yaml", "\\$\\{CLUSTER_[A-Z_]+:-[^}]*}"),
+                        found("compose.secure.yaml", "\\$\\{CLUSTER_[A-Z_]+(:-[^}]*})?"),
+                        found("kvorum.service", "^(User|StateDirectory|WorkingDirectory)=.*|/(opt|etc)/kvorum/[a-z.]+"),
                         found("build-image", "\\$\\{CLUSTER_[A-Z_]+"),
                         found("local-cluster", "\\$\\{CLUSTER_[A-Z_]+"))
                 .flatMap(lines -> lines)
