@@ -223,18 +223,32 @@ public final class Coordinator {
 
     /** Reads under R replicas; fails with {@link KvorumException} when too few answered before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
-        return ended(
-                Kind.READ,
-                request.deadlineNanos(),
-                () -> request.isLinearizable() ? readInRounds(request) : readFromReplicas(request, true));
+        return ended(Kind.READ, request.deadlineNanos(), () -> {
+            if (request.isLinearizable()) {
+                return readInRounds(request);
+            }
+            return rounds.isBeingReadAsReserved(request.key())
+                            && required(request.r(), settings.spec().r())
+                                    <= QuorumLevel.QUORUM.resolve(
+                                            settings.spec().n())
+                    ? readReserved(request)
+                    : readFromReplicas(request, true);
+        });
     }
 
     private Future<ReadAnswer> readInRounds(ReadRequest request) {
         rounds.requirePossible();
         requireTime(request.deadlineNanos());
-        String home =
-                home(ring.get().preferenceList(request.key(), settings.spec().n()));
-        return rounds.read(request.key(), home, request.deadlineNanos());
+        return rounds.read(request.key(), () -> home(request.key()), request.deadlineNanos());
+    }
+
+    private Future<ReadAnswer> readReserved(ReadRequest request) {
+        requireTime(request.deadlineNanos());
+        return rounds.readReserved(request.key(), () -> home(request.key()), request.deadlineNanos());
+    }
+
+    private String home(String key) {
+        return home(ring.get().preferenceList(key, settings.spec().n()));
     }
 
     /** Reads linearizably for another node, which found the replicas unsettled. */
@@ -263,7 +277,7 @@ public final class Coordinator {
                 .start()
                 .compose(answer -> {
                     if (heedsPromises && settings.goesByRounds(answer.versioned())) {
-                        return readInRounds(request);
+                        return readReserved(request);
                     }
                     // The replicas that answered may be none any more, and newer writes have gone to others.
                     return replicasIfMoved(request.key(), asOf, ring.get()) == null

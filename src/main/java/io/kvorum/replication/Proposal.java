@@ -79,6 +79,11 @@ final class Proposal {
         return found.afterRound(round, last == null ? new Sibling(NOTHING, round, null) : last);
     }
 
+    /** The state that a write without a condition would have made in this round, had not a later one replaced it at once. */
+    Versioned replacedAt(HybridTimestamp round, long nowMillis) {
+        return Versioned.empty().afterRound(round, own(null, round, nowMillis));
+    }
+
     private Sibling own(Sibling last, HybridTimestamp round, long nowMillis) {
         if (own == null) {
             repeated = request.changesEnd() ? last.dot() : null;

@@ -16,7 +16,9 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
 final class Rounds {
@@ -28,6 +30,10 @@ final class Rounds {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LargeReads largeReads;
+    /** Reads that this node coordinates wait here for each other, so that many of them make one look and one call to the key's home. */
+    private final KeyQueues linearizableReads;
+    /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
+    private final KeyQueues reservedReads;
 
     Rounds(
             ReplicationSettings settings,
@@ -41,6 +47,8 @@ final class Rounds {
         this.settings = settings;
         this.ports = ports;
         this.largeReads = largeReads;
+        this.linearizableReads = new KeyQueues(ports);
+        this.reservedReads = new KeyQueues(ports);
     }
 
     /** @throws KvorumException NEEDS_LWW when a key may have several values */
@@ -55,11 +63,24 @@ final class Rounds {
 
     /** Writes if the request's conditions hold, on a majority and at least {@code w} replicas. */
     Future<WriteAnswer> write(WriteRequest request, int w) {
-
+        String key = request.key();
         // Dots are minted in turn: a later one of this actor would cover those that still wait.
-        return inTurn(request.key(), request.deadlineNanos(), own -> shared.rounds()
-                .mintDot(request.key())
-                .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own)));
+        KeyQueues.Work<WriteAnswer> work = decided -> withMemory(key, request.deadlineNanos(), own -> shared.rounds()
+                .mintDot(key)
+                .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own, decided)));
+        return request.isConditional() || request.changesEnd()
+                ? queues().inTurn(key, request.deadlineNanos(), work)
+                : queues().writePlainly(key, request.deadlineNanos(), w, work, later -> replaced(request, later));
+    }
+
+    /** The answer to a write that took effect just before the one that made this state. It gets an ETag that no replica ever holds. */
+    private Future<WriteAnswer> replaced(WriteRequest request, ReadAnswer later) {
+        HybridTimestamp round = later.versioned().maxTimestamp();
+        return shared.rounds().mintDot(request.key()).map(dot -> {
+            Versioned state =
+                    Proposal.of(request, dot).replacedAt(round, ports.clock().wallMillis());
+            return new WriteAnswer(request.key(), state, round, later.evidence());
+        });
     }
 
     /**
@@ -95,16 +116,24 @@ final class Rounds {
         return inTurn(
                         request.key(),
                         request.deadlineNanos(),
-                        own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own))
+                        own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own, decided -> {}))
                 .recover(failure -> Future.failedFuture(
                         new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
     }
 
     private Future<WriteAnswer> write(
-            WriteRequest request, int w, Proposal proposal, HybridTimestamp above, Versioned own) {
+            WriteRequest request,
+            int w,
+            Proposal proposal,
+            HybridTimestamp above,
+            Versioned own,
+            Consumer<ReadAnswer> whenDecided) {
         return new RoundCoordination(request.key(), proposal, w, deadlineOf(request), shared)
                 .run(above, !proposal.changes(own.last()))
-                .map(decided -> answer(request, proposal, decided));
+                .map(decided -> {
+                    whenDecided.accept(decided);
+                    return answer(request, proposal, decided);
+                });
     }
 
     /** @throws KvorumException when the key stays as it was */
@@ -125,12 +154,29 @@ final class Rounds {
     }
 
     /**
-     * Reads linearizably. Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
-     * then queues behind it.
+     * Reads linearizably, together with the other reads of the key that wait here.
      *
-     * @param home the node at which the key's rounds queue
+     * @param home yields the node at which the key's rounds queue
      */
-    Future<ReadAnswer> read(String key, String home, long deadlineNanos) {
+    Future<ReadAnswer> read(String key, Supplier<String> home, long deadlineNanos) {
+        return linearizableReads.read(key, deadlineNanos, () -> readOnce(key, home.get(), deadlineNanos));
+    }
+
+    /** The same for a plain read that has met a promise. */
+    Future<ReadAnswer> readReserved(String key, Supplier<String> home, long deadlineNanos) {
+        return reservedReads.read(key, deadlineNanos, () -> readOnce(key, home.get(), deadlineNanos));
+    }
+
+    /** Whether a plain read that is under way has found the key reserved. The next one need not ask R replicas to learn that. */
+    boolean isBeingReadAsReserved(String key) {
+        return reservedReads.isBusy(key);
+    }
+
+    /**
+     * Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
+     * then queues behind it.
+     */
+    private Future<ReadAnswer> readOnce(String key, String home, long deadlineNanos) {
         return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look())
                 .compose(settled -> {
                     if (settled != null) {
@@ -148,7 +194,11 @@ final class Rounds {
 
     /** Reads linearizably, in turn with the writes that this node coordinates. */
     Future<ReadAnswer> readHere(String key, long deadlineNanos) {
-        return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, true));
+        return queues().read(
+                        key,
+                        deadlineNanos,
+                        () -> withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos)
+                                .run(HybridTimestamp.ZERO, true)));
     }
 
     /** Has a round write what stands, even if a majority agrees: the others may have promised more. */
@@ -161,7 +211,11 @@ final class Rounds {
     }
 
     private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return shared.rounds().queues().inTurn(key, deadlineNanos, () -> withMemory(key, deadlineNanos, work));
+        return queues().inTurn(key, deadlineNanos, decided -> withMemory(key, deadlineNanos, work));
+    }
+
+    private KeyQueues queues() {
+        return shared.rounds().queues();
     }
 
     /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */
