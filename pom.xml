@@ -697,6 +697,7 @@
                 <sim.minutes>5</sim.minutes>
                 <purge.minutes>1</purge.minutes>
                 <expiry.minutes>1</expiry.minutes>
+                <clocks.minutes>1</clocks.minutes>
                 <list.minutes>1</list.minutes>
                 <conditional.minutes>3</conditional.minutes>
                 <fuzz.executions>1000000</fuzz.executions>

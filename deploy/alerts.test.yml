@@ -129,6 +129,21 @@ tests:
             exp_annotations: {summary: "kv1 cannot write snapshots, and its log grows"}
       - {alertname: KvorumSnapshotsFail, eval_time: 45m, exp_alerts: []}
 
+  - name: a clock that differs for longer than it takes to set all of them
+    interval: 30s
+    input_series:
+      - series: kvorum_clock_wrong{job="kvorum", instance="kv1"}
+        values: 0 1x10 0x10
+      - series: kvorum_clock_wrong{job="kvorum", instance="kv2"}
+        values: 0x5 1 0x15
+    alert_rule_test:
+      - alertname: KvorumClockDiffers
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: kvorum, instance: kv1}
+            exp_annotations: {summary: The clock of kv1 differs from those of the other members}
+      - {alertname: KvorumClockDiffers, eval_time: 8m, exp_alerts: []}
+
   - name: missing voters are told of only where conditional writes are refused
     interval: 1m
     input_series:

@@ -47,6 +47,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses timestamps: a clock is wrong"
 
+      - alert: KvorumClockDiffers
+        expr: kvorum_clock_wrong == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from those of the other members"
+
       # A node finds its loss as it starts, before the first scrape: no rate would show it, and the count of a start before says
       # nothing about this one. So it is compared with that of the same process an hour ago, or with none; then the alarm ends.
       - alert: KvorumDataLost

@@ -47,7 +47,7 @@ final class StatusCommand extends ClientCommand {
     }
 
     private static String notes(JsonObject status) {
-        return quorum(status) + voting(status) + accounts(status);
+        return quorum(status) + clocks(status) + voting(status) + accounts(status);
     }
 
     /** A line below the table when some keys cannot be read or written. Nodes before 0.3.0 do not tell. */
@@ -66,6 +66,19 @@ final class StatusCommand extends ClientCommand {
     private static String percent(double share) {
         double shown = share == 0 || share == 1 ? share : Math.max(0.001, Math.min(0.999, share));
         return String.format(Locale.ROOT, "%.1f%%", shown * 100);
+    }
+
+    /** A line below the table for each member that finds fault with its clock. */
+    private static String clocks(JsonObject status) {
+        StringBuilder lines = new StringBuilder();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            String detail = node.getJsonObject("clock", new JsonObject()).getString("detail");
+            if (detail != null) {
+                lines.append("%n%nCheck the clock of %s. %s".formatted(node.getString("id"), detail));
+            }
+        }
+        return lines.toString();
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */

@@ -15,6 +15,7 @@ package io.kvorum.cluster;
  * @param memoryLimitBytes memory that its records may take
  * @param voting how it stands with conditional writes
  * @param accounts the same on nodes that have the same accounts; null on one that has none
+ * @param clock how its clock compares with those of the others
  */
 public record NodeStatus(
         String state,
@@ -27,7 +28,8 @@ public record NodeStatus(
         Long memoryUsedBytes,
         Long memoryLimitBytes,
         VotingStatus voting,
-        String accounts) {
+        String accounts,
+        ClockStatus clock) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */
@@ -35,7 +37,7 @@ public record NodeStatus(
     /** It does not take part yet, or does not know yet whether it holds all that it should. */
     public static final String STARTING = "starting";
 
-    /** Of a node without accounts. */
+    /** Of a node that tells neither accounts nor clock. */
     public NodeStatus(
             String state,
             String version,
@@ -58,6 +60,7 @@ public record NodeStatus(
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null);
     }
 }

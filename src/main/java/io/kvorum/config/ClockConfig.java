@@ -3,7 +3,7 @@ package io.kvorum.config;
 /**
  * How far clocks are trusted.
  *
- * @param maxSkewMs ms, default 10000, 1..86400000; a remote timestamp further ahead of the local clock is refused
+ * @param maxSkewMs ms, default 10000, 1..86400000; by how much the clocks of two nodes may differ
  */
 public record ClockConfig(long maxSkewMs) {
     static final ConfigField<Long> MAX_SKEW = ConfigField.integer(
@@ -12,8 +12,8 @@ public record ClockConfig(long maxSkewMs) {
             10_000,
             1,
             86_400_000,
-            "A remote timestamp further ahead of the local clock is refused,"
-                    + " so that one bad clock cannot win for ever.");
+            "By how much the clocks of two nodes may differ. A node that differs more from most members goes by"
+                    + " their time and removes nothing.");
 
     static ClockConfig from(Settings settings) {
         return new ClockConfig(settings.get(MAX_SKEW));

@@ -103,7 +103,7 @@ public final class HttpApi {
                 new ListRoutes(bus, rules, clock),
                 new BatchRoutes(requests, config, load, scheduler, large),
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs()),
-                new InternalRoutes(bus, rules, config, gate, readGate, taken, topology),
+                new InternalRoutes(bus, rules, config, gate, readGate, taken, topology, clock),
                 new HealthRoutes(bus, config, health, readGate, () -> scraped(vertx, meters), version));
     }
 

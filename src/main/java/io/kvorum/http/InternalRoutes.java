@@ -13,11 +13,13 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.replication.ReadGate;
 import io.kvorum.request.Operation;
@@ -44,6 +46,7 @@ final class InternalRoutes {
     private final PeerGate gate;
     private final ReadGate readGate;
     private final Supplier<Topology> topology;
+    private final Clock clock;
     private final Map<PeerCall<?, ?>, ApiHandler> byHand;
 
     InternalRoutes(
@@ -53,7 +56,8 @@ final class InternalRoutes {
             PeerGate gate,
             ReadGate readGate,
             TakenCalls taken,
-            Supplier<Topology> topology) {
+            Supplier<Topology> topology,
+            Clock clock) {
         this.bus = bus;
         this.rules = rules.betweenNodes();
         this.config = config;
@@ -62,6 +66,7 @@ final class InternalRoutes {
         this.readGate = readGate;
         this.taken = taken;
         this.topology = topology;
+        this.clock = clock;
         this.byHand = Map.of(
                 PeerCalls.REPLICATE,
                 this::replicate,
@@ -225,6 +230,9 @@ final class InternalRoutes {
 
     private Future<Answer> ping(Exchange exchange) {
         long deadline = gate.enter(exchange, false);
-        return gate.caughtUp(exchange, deadline).map(ready -> Answer.empty());
+        return gate.caughtUp(exchange, deadline)
+                .map(ready -> gate.comparesClocks(exchange)
+                        ? Answer.json(PingCodec.encode(clock.wallMillis()))
+                        : Answer.empty());
     }
 }

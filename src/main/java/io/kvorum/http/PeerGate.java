@@ -14,6 +14,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.version.Level;
 import io.kvorum.version.WholeNumber;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -114,6 +115,11 @@ final class PeerGate {
         }
         greet(exchange, false);
         return !isMemberOfAny();
+    }
+
+    /** Whether the caller is a node of a version that compares clocks: these came with the level {@link Level#PROMISE_FLOOR}. */
+    boolean comparesClocks(Exchange exchange) {
+        return SpokenLevels.parse(exchange.header(LEVEL)).build() >= Level.PROMISE_FLOOR.number();
     }
 
     /** Puts the topology in force now on the answer. */

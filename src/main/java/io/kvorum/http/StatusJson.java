@@ -53,6 +53,7 @@ final class StatusJson {
         json.writeObjectField("memoryUsedBytes", told == null ? null : told.memoryUsedBytes());
         json.writeObjectField("memoryLimitBytes", told == null ? null : told.memoryLimitBytes());
         StatusCodec.write(json, told == null ? null : told.voting());
+        StatusCodec.writeClock(json, told == null ? null : told.clock());
         if (told != null && told.accounts() != null) {
             json.writeStringField("accounts", told.accounts());
         }

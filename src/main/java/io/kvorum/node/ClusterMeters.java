@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.peer.Peers;
@@ -52,6 +53,16 @@ final class ClusterMeters {
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Steps of rounds for which this node had no voters, or no vote")
+                .register(registry);
+    }
+
+    /** Shows how this node's clock compares with those of the other members. */
+    static void register(MeterRegistry registry, ClusterClock clock) {
+        Gauge.builder("kvorum.clock.wrong", clock, own -> own.state().isAlarming() ? 1 : 0)
+                .description("1 while this node's clock has jumped, or differs too much from those of the members")
+                .register(registry);
+        Gauge.builder("kvorum.clock.offset.seconds", clock, own -> own.offsetMillis() / 1e3)
+                .description("How far this node's clock is ahead of those of the members; negative when it is behind")
                 .register(registry);
     }
 

@@ -23,6 +23,7 @@ final class ClusterRounds implements RoundPorts {
 
     private final String self;
     private final Voters voters;
+    private final ClockWatch clocks;
     private final OwnStorage storage;
     private final KeyQueues queues;
     private final OwnVotes own;
@@ -32,12 +33,14 @@ final class ClusterRounds implements RoundPorts {
     ClusterRounds(
             KvorumConfig config,
             Voters voters,
+            ClockWatch clocks,
             KeyQueues queues,
             OwnStorage storage,
             PeerReplicas peers,
             Entropy entropy) {
         this.self = config.node().id();
         this.voters = voters;
+        this.clocks = clocks;
         this.storage = storage;
         this.queues = queues;
         this.own = new OwnVotes(
@@ -53,6 +56,7 @@ final class ClusterRounds implements RoundPorts {
 
     @Override
     public Voters.Electorate electorate(String key) {
+        clocks.requireTimeForRound();
         return voters.of(key);
     }
 

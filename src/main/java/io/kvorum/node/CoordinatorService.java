@@ -5,6 +5,7 @@ import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
@@ -16,11 +17,11 @@ import io.kvorum.peer.Introduction;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
-import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.FirstContact;
+import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeyQueues;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.LevelWatch;
@@ -72,6 +73,7 @@ public final class CoordinatorService {
     private final LevelWatch levelWatch;
     private final OwnEntry ownEntry;
     private final Peers peers;
+    private final ClockWatch clocks;
     private final AntiEntropy antiEntropy;
     private final Cleanup cleanup;
     private final TombstonePurge purge;
@@ -98,7 +100,7 @@ public final class CoordinatorService {
      * @param readBytes what reads of large records may take of the heap at present
      */
     public record Ports(
-            NodeBus bus, Wire wire, Scheduler scheduler, Clock clock, Entropy entropy, LongSupplier readBytes) {}
+            NodeBus bus, Wire wire, Scheduler scheduler, ClusterClock clock, Entropy entropy, LongSupplier readBytes) {}
 
     /** Who is told of what happens inside. */
     public record Listeners(ReplicationListener replication, TransferListener transfer) {}
@@ -135,6 +137,7 @@ public final class CoordinatorService {
                 ports.clock(),
                 ports.scheduler()::soon,
                 ports.entropy());
+        clocks = new ClockWatch(config.node().id(), ports.clock(), peers, membership);
         openPromises = new OpenPromises(ports.scheduler(), this::rewrite);
         ReplicationPorts replication = replicationPorts();
         voters = new ClusterVoters(voterHost(), starting, storage, peers);
@@ -148,7 +151,7 @@ public final class CoordinatorService {
                 settings, replication, node -> membership.topology().isMember(node), backoff(), antiEntropy::missed);
         coordinator = new Coordinator(settings, replication, view::ring, redelivery, rounds);
         firstContact = new FirstContact(peers::pingAll, lifeWatch, storage::renewActor);
-        requests = new RequestService(coordinator, firstContact, levelWatch, replication);
+        requests = new RequestService(coordinator, firstContact, levelWatch, clocks, replication);
         introduction = new Introduction(config.cluster().join(), peers);
         views = new ClusterViews(config, membership, peers, ports.clock());
         transfer = new RangeTransfer(
@@ -200,7 +203,7 @@ public final class CoordinatorService {
 
     private ClusterRounds rounds(Voters voters, KeyQueues queues) {
         return new ClusterRounds(
-                config, voters, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
+                config, voters, clocks, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
     }
 
     private Future<?> rewrite(String key) {
@@ -320,6 +323,7 @@ public final class CoordinatorService {
 
     private void beat() {
         heartbeat = ports.scheduler().after(HEARTBEAT_MILLIS, () -> {
+            clocks.report();
             peers.pingAll();
             introduction.again();
             lifeWatch.saveLossAgain();
@@ -335,7 +339,7 @@ public final class CoordinatorService {
                 .on(CoordinatorMessages.CastVotes.class, rounds::cast)
                 .on(CoordinatorMessages.Purge.class, purge -> purge(purge.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
-                .on(CoordinatorMessages.ListHeld.class, list -> storage.keys(list.request(), list.deadlineNanos()))
+                .on(CoordinatorMessages.ListHeld.class, this::listHeld)
                 .on(CoordinatorMessages.Hear.class, told -> lifeWatch.hear(told.node(), told.life(), told.knows()))
                 .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
                 .on(
@@ -351,6 +355,13 @@ public final class CoordinatorService {
     /** Answers those of {@link CoordinatorMessages} that are matters of the node. */
     public <A> Future<A> handle(Question<A> question) {
         return matters.answer(question);
+    }
+
+    private Future<HeldKeys> listHeld(CoordinatorMessages.ListHeld list) {
+        return clocks.onceCompared(() -> {
+            clocks.requireTime();
+            return storage.keys(list.request(), list.deadlineNanos());
+        });
     }
 
     private Future<Void> hearLevels(CoordinatorMessages.HearLevels told) {

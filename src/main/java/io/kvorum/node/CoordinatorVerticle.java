@@ -6,6 +6,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.KvBusRoutes;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.guard.AccessControl;
 import io.kvorum.peer.HttpWire;
@@ -39,6 +40,7 @@ final class CoordinatorVerticle extends VerticleBase {
     private final String address;
     private final NodeView view;
     private final Clock clock;
+    private final ClusterClock clusterClock;
     private final Entropy entropy;
     private final MeterRegistry registry;
     private final ReplicationMeters meters;
@@ -64,6 +66,7 @@ final class CoordinatorVerticle extends VerticleBase {
             String address,
             NodeView view,
             Clock clock,
+            ClusterClock clusterClock,
             Entropy entropy,
             MeterRegistry registry,
             ReplicationMeters meters,
@@ -75,6 +78,7 @@ final class CoordinatorVerticle extends VerticleBase {
         this.address = address;
         this.view = view;
         this.clock = clock;
+        this.clusterClock = clusterClock;
         this.entropy = entropy;
         this.registry = registry;
         this.meters = meters;
@@ -92,7 +96,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 new SystemNames("kvorum-names-" + node, task -> context.runOnContext(now -> task.run())), vertx);
         wire = NodeOptions.wire(vertx, config, certificates, names, clock, scheduler);
         ports = new CoordinatorService.Ports(
-                bus, config.isGuarded() ? guarded(wire) : wire, scheduler, clock, entropy, memory::readBytes);
+                bus, config.isGuarded() ? guarded(wire) : wire, scheduler, clusterClock, entropy, memory::readBytes);
         discovery = Discovery.of(config, stored, address, view, ports);
         loopDelay = new LoopDelay(registry, scheduler, clock);
         loopDelay.start();
@@ -171,6 +175,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 begun.redelivery(),
                 begun.antiEntropy());
         ClusterMeters.register(registry, begun.voters());
+        ClusterMeters.register(registry, clusterClock);
         meters.watchReads(begun::waitingReads);
         meters.watchEnded(begun::endedRecords);
         new StatusService(
@@ -180,7 +185,7 @@ final class CoordinatorVerticle extends VerticleBase {
                         view.readGate(),
                         begun.voters(),
                         access::digest,
-                        clock,
+                        clusterClock,
                         registry)
                 .addTo(begun.matters());
         return begun.start().compose(started -> begun.introduce()).onSuccess(known -> begun.open());

@@ -1,6 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.access.Audit;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
@@ -59,6 +60,9 @@ public final class Node {
     private final Entropy entropy = new SecureEntropy();
     private final NodeState state = new NodeState(clock);
     private final NodeView view;
+    /** The time of the data. Certificates, tokens and signatures go by the machine's. */
+    private final ClusterClock clusterClock;
+
     private final AccessControl access;
     /** Null without TLS. */
     private final NodeCertificates certificates;
@@ -85,6 +89,7 @@ public final class Node {
         this.config = config;
         this.salvage = salvage;
         this.view = new NodeView(config.node().id(), config.quorum().n());
+        this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
         this.access = new AccessControl(config, clock, registry);
         this.certificates = config.tls().isOn()
                 ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce))
@@ -141,7 +146,7 @@ public final class Node {
                             storage,
                             NodeOptions.retention(config),
                             disk::overwrittenBy,
-                            clock,
+                            clusterClock,
                             entropy,
                             storageMeters,
                             diskMeters);
@@ -199,6 +204,7 @@ public final class Node {
                 address(),
                 view,
                 clock,
+                clusterClock,
                 entropy,
                 registry,
                 replicationMeters,

@@ -13,7 +13,9 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Expiry;
 import io.kvorum.version.Level;
+import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
@@ -25,6 +27,7 @@ final class RequestService {
     private final Coordinator coordinator;
     private final FirstContact contact;
     private final LevelWatch levels;
+    private final ClockWatch clocks;
     private final ReplicationPorts ports;
     private final HandlerTable handlers = new HandlerTable("The coordinator of requests")
             .on(CoordinatorMessages.Read.class, this::read)
@@ -36,11 +39,18 @@ final class RequestService {
      *
      * @param contact lets requests in
      * @param levels says what all members know
+     * @param clocks says whether this node can tell the time
      * @param ports the time that requests may take
      */
-    RequestService(Coordinator coordinator, FirstContact contact, LevelWatch levels, ReplicationPorts ports) {
+    RequestService(
+            Coordinator coordinator,
+            FirstContact contact,
+            LevelWatch levels,
+            ClockWatch clocks,
+            ReplicationPorts ports) {
         this.ports = ports;
         this.levels = levels;
+        this.clocks = clocks;
         this.coordinator = coordinator;
         this.contact = contact;
     }
@@ -52,8 +62,8 @@ final class RequestService {
     /** A request that needs no more than all members know takes no detour. */
     private <T> Future<T> onceKnown(Level level, long deadlineNanos, Supplier<Future<T>> work) {
         return levels.isReached(level)
-                ? work.get()
-                : levels.reached(level, ports, deadlineNanos).compose(reached -> work.get());
+                ? clocks.onceCompared(work)
+                : levels.reached(level, ports, deadlineNanos).compose(reached -> clocks.onceCompared(work));
     }
 
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
@@ -62,12 +72,45 @@ final class RequestService {
         Level needed = request.isLinearizable()
                 ? Level.CONDITIONAL_WRITES
                 : request.options().level();
-        return onceKnown(needed, request.deadlineNanos(), () -> coordinator.read(request));
+        return onceKnown(needed, request.deadlineNanos(), () -> read(request));
+    }
+
+    private Future<ReadAnswer> read(ReadRequest request) {
+        if (request.isLinearizable()) {
+            clocks.requireTime();
+            return coordinator.read(request);
+        }
+        // The read may be the first call that a member answers, before any ping has brought its clock.
+        return coordinator
+                .read(request)
+                .compose(answer -> dependsOnTime(answer) && clocks.isComparisonDue()
+                        ? clocks.onceCompared(() -> coordinator.read(request)).map(this::checked)
+                        : Future.succeededFuture(checked(answer)));
+    }
+
+    private ReadAnswer checked(ReadAnswer answer) {
+        if (dependsOnTime(answer)) {
+            clocks.requireTime();
+        }
+        return answer;
+    }
+
+    /** In an answer, a value that has ended looks like a tombstone. */
+    private static boolean dependsOnTime(ReadAnswer answer) {
+        for (Sibling sibling : answer.versioned().siblings()) {
+            if (sibling.isTombstone() || sibling.expiresMillis() != Expiry.NEVER_MILLIS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Future<ReadAnswer> readForwarded(CoordinatorMessages.ForwardedRead read) {
         contact.requireOpen();
-        return coordinator.readForwarded(read.key(), read.deadlineNanos());
+        return clocks.onceCompared(() -> {
+            clocks.requireTime();
+            return coordinator.readForwarded(read.key(), read.deadlineNanos());
+        });
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
@@ -79,13 +122,25 @@ final class RequestService {
                 needed,
                 request.deadlineNanos(),
                 () -> contact.isOver()
-                        ? coordinator.write(request)
-                        : contact.acquainted().compose(known -> coordinator.write(request)));
+                        ? write(request)
+                        : contact.acquainted().compose(known -> clocks.onceCompared(() -> write(request))));
+    }
+
+    private Future<WriteAnswer> write(WriteRequest request) {
+        boolean ends = request.expiry() != null && !request.expiry().equals(Expiry.NEVER);
+        if (ends || request.changesEnd() || request.isConditional()) {
+            clocks.requireTime();
+        }
+        clocks.requireNotAhead();
+        return coordinator.write(request);
     }
 
     Future<ListAnswer> list(CoordinatorMessages.ListKeys list) {
         contact.requireOpen();
         ListRequest request = list.request();
-        return onceKnown(Level.LISTS_AND_EXPIRY, request.deadlineNanos(), () -> coordinator.list(request));
+        return onceKnown(Level.LISTS_AND_EXPIRY, request.deadlineNanos(), () -> {
+            clocks.requireTime();
+            return coordinator.list(request);
+        });
     }
 }

@@ -8,6 +8,7 @@ import io.kvorum.bus.StatusMessages.GetClusterStatus;
 import io.kvorum.bus.StatusMessages.GetStatus;
 import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.bus.StatusMessages.WithoutQuorum;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
@@ -15,7 +16,6 @@ import io.kvorum.config.QuorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Peers;
-import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReadGate;
@@ -41,6 +41,7 @@ final class StatusService {
     private final ReadGate readGate;
     private final VoterWatch voters;
     private final Supplier<String> accounts;
+    private final ClusterClock clock;
     private final MeterRegistry registry;
     private final long memoryLimitBytes;
     private final String version = BuildVersion.read();
@@ -53,7 +54,7 @@ final class StatusService {
             ReadGate readGate,
             VoterWatch voters,
             Supplier<String> accounts,
-            Clock clock,
+            ClusterClock clock,
             MeterRegistry registry) {
         this.views = new ClusterViews(config, membership, peers, clock);
         this.quorum = config.quorum();
@@ -61,6 +62,7 @@ final class StatusService {
         this.readGate = readGate;
         this.voters = voters;
         this.accounts = accounts;
+        this.clock = clock;
         this.registry = registry;
         this.memoryLimitBytes = NodeOptions.storage(config, false).memory().recordBytes();
     }
@@ -83,7 +85,8 @@ final class StatusService {
                 figure("kvorum.record.memory.bytes"),
                 memoryLimitBytes,
                 voters.status(),
-                accounts.get());
+                accounts.get(),
+                clock.status());
     }
 
     private String state() {

@@ -55,6 +55,18 @@ public final class Peers implements Membership.Listener {
 
     private Future<Void> exchange = Future.succeededFuture();
     private Future<Void> hearing = Future.succeededFuture();
+    private ClockListener clocks = (node, wallMillis, askedNanos) -> {};
+
+    /** Hears what the members answer to pings. */
+    @FunctionalInterface
+    public interface ClockListener {
+        /**
+         * Takes an answer that has just arrived.
+         *
+         * @param wallMillis what the member's wall clock showed; empty when its version does not tell
+         */
+        void hear(String node, OptionalLong wallMillis, long askedNanos);
+    }
 
     /**
      * @param lifeWatch what this node knows of the others' lives, and they of its own
@@ -81,6 +93,11 @@ public final class Peers implements Membership.Listener {
                 wire, settings, membership::topology, lifeWatch::lives, levelWatch::levels, entropy, this::observe);
         connect(membership.topology().members());
         membership.addListener(this);
+    }
+
+    /** Sets who hears of the members' clocks. */
+    public void onClock(ClockListener listener) {
+        clocks = listener;
     }
 
     Optional<PeerLink> link(String node) {
@@ -132,8 +149,16 @@ public final class Peers implements Membership.Listener {
 
     /** Sees once whether each peer is there. Completes when all answered or failed; never fails. */
     public Future<Void> pingAll() {
-        List<Future<Void>> pings = new ArrayList<>();
-        links.values().forEach(link -> pings.add(link.ask(PeerCalls.PING, null, settings.peerTimeoutMillis())));
+        List<Future<OptionalLong>> pings = new ArrayList<>();
+        links.forEach((node, link) -> {
+            long askedNanos = clock.nanoTime();
+            pings.add(
+                    link.ask(PeerCalls.PING, null, settings.peerTimeoutMillis()).andThen((told, failure) -> {
+                        if (failure == null) {
+                            clocks.hear(node, told, askedNanos);
+                        }
+                    }));
+        });
         return Future.join(pings).otherwiseEmpty().mapEmpty();
     }
 

@@ -7,4 +7,14 @@ public interface Clock {
 
     /** Monotonic clock, nanoseconds since an arbitrary origin. For deadlines and durations. */
     long nanoTime();
+
+    /** Whether most members agree with this machine's wall clock. Until then nothing may be removed because of its age or its end. */
+    default boolean isConfirmed() {
+        return true;
+    }
+
+    /** Whether there are other members, and all whose clocks are known agree. A timestamp from the future is an old mistake then. */
+    default boolean allMembersAgree() {
+        return false;
+    }
 }

@@ -36,6 +36,7 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The one table of what nodes ask of each other. The client ({@code peer}), the routes ({@code http}) and the table in {@code
@@ -151,9 +152,9 @@ public final class PeerCalls {
             ByPart.of(Learn.class, PeerCalls::learn, Route.JSON, Topology::toJson)
                     .beforeCatchingUp());
 
-    /** Whether the other is there; what the two know of each other goes with every call. */
-    public static final PeerCall<Void, Void> PING =
-            new PeerCall<>(Route.get("/internal/ping"), nothing -> null, (nothing, body) -> null, new ByHand(null));
+    /** Whether the other is there, and what its clock shows; what the two know of each other goes with every call. */
+    public static final PeerCall<Void, OptionalLong> PING = new PeerCall<>(
+            Route.get("/internal/ping"), nothing -> null, (nothing, body) -> PingCodec.decode(body), new ByHand(null));
 
     /** How the other is; one that cannot take in a newer member list tells too. */
     public static final PeerCall<Void, NodeStatus> STATUS = new PeerCall<>(

@@ -1,6 +1,7 @@
 package io.kvorum.protocol;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.json.JsonBytes;
@@ -34,6 +35,7 @@ public final class StatusCodec {
             json.writeObjectField("memoryUsedBytes", status.memoryUsedBytes());
             json.writeObjectField("memoryLimitBytes", status.memoryLimitBytes());
             write(json, status.voting());
+            writeClock(json, status.clock());
             if (status.accounts() != null) {
                 json.writeStringField("accounts", status.accounts());
             }
@@ -47,6 +49,17 @@ public final class StatusCodec {
             json.writeStringField("list", votingOrNull.list());
             json.writeStringField("state", votingOrNull.state());
             json.writeStringField("detail", votingOrNull.detail());
+            json.writeEndObject();
+        }
+    }
+
+    /** Adds {@code "clock":{"state","offsetMs","detail"}}, unless there is nothing to tell. */
+    public static void writeClock(JsonGenerator json, ClockStatus clockOrNull) throws IOException {
+        if (clockOrNull != null) {
+            json.writeObjectFieldStart("clock");
+            json.writeStringField("state", clockOrNull.state());
+            json.writeObjectField("offsetMs", clockOrNull.offsetMillis());
+            json.writeStringField("detail", clockOrNull.detail());
             json.writeEndObject();
         }
     }
@@ -75,7 +88,10 @@ public final class StatusCodec {
                 json.getValue("voting") instanceof JsonObject voting
                         ? new VotingStatus(text(voting, "list"), text(voting, "state"), text(voting, "detail"))
                         : null,
-                text(json, "accounts"));
+                text(json, "accounts"),
+                json.getValue("clock") instanceof JsonObject clock
+                        ? new ClockStatus(text(clock, "state"), number(clock, "offsetMs"), text(clock, "detail"))
+                        : null);
     }
 
     private static String text(JsonObject json, String member) {

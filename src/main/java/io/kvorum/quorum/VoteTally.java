@@ -100,7 +100,9 @@ public final class VoteTally {
 
     /** What the next round has to exceed. A timestamp of a wrong clock counts only if there is no majority without it. */
     public HybridTimestamp floor() {
-        return isTooMany(farAhead.size()) ? Collections.max(farAhead) : overtakenBy;
+        return !farAhead.isEmpty() && isTooMany(farAhead.size() + failures.size())
+                ? Collections.max(farAhead)
+                : overtakenBy;
     }
 
     /** A failure for which this holds, if so many replicas had such a one that the others are too few; else null. */

@@ -2,6 +2,7 @@ package io.kvorum.storage;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridClock;
@@ -20,10 +21,12 @@ final class RecordLimits {
 
     private final StorageSettings settings;
     private final StorageListener listener;
+    private final Clock clock;
 
-    RecordLimits(StorageSettings settings, StorageListener listener) {
+    RecordLimits(StorageSettings settings, StorageListener listener, Clock clock) {
         this.settings = settings;
         this.listener = listener;
+        this.clock = clock;
     }
 
     /**
@@ -42,6 +45,16 @@ final class RecordLimits {
                     what + " is " + ahead + " ms ahead of this node's clock, the limit is " + settings.maxSkewMillis()
                             + " ms: check the clocks",
                     Map.of("aheadMillis", ahead, "limitMillis", settings.maxSkewMillis()));
+        }
+    }
+
+    /**
+     * The same for what another member sends. While all clocks agree, such a timestamp was left by one that has been set right since, or
+     * exceeds such a one. To refuse it would keep the replicas of its key apart, and its rounds without a majority, until that time has come.
+     */
+    void requireNoSkewOfMember(String what, HybridTimestamp timestamp, Versioned held, HybridClock time) {
+        if (time.aheadMillis(timestamp) > settings.maxSkewMillis() && !clock.allMembersAgree()) {
+            requireNoSkew(what, timestamp, held, time);
         }
     }
 

@@ -75,7 +75,7 @@ public final class StorageEngine {
         this.identity = recovered.identity();
         this.time = new HybridClock(ports.clock()::wallMillis, settings.maxSkewMillis());
         this.time.observe(recovered.maxTimestamp());
-        this.limits = new RecordLimits(settings, listener);
+        this.limits = new RecordLimits(settings, listener, ports.clock());
         this.lists = new Lists(scheduler);
         this.files = new SmallFiles(disk, background, wal::fail);
         this.closing = new Closing(disk, background, writer);
@@ -209,7 +209,7 @@ public final class StorageEngine {
         Versioned before = held == null ? Versioned.empty() : held.versioned();
         HybridTimestamp timestamp = incoming.versioned().latest();
         if (!received) {
-            limits.requireNoSkew("The record", timestamp, before, time);
+            limits.requireNoSkewOfMember("The record", timestamp, before, time);
         }
         minter.renewIfForgotten(incoming.versioned().context(), listener::notice);
         time.observe(timestamp);
@@ -254,7 +254,7 @@ public final class StorageEngine {
                 written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
         Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
         limits.requireKnownForm(record, identity.level());
-        limits.requireNoSkew("The round", after.promised(), before, time);
+        limits.requireNoSkewOfMember("The round", after.promised(), before, time);
         space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
         minter.renewIfForgotten(after.context(), listener::notice);
         long sequence = append(record, held).sequence();

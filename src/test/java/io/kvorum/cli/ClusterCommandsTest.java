@@ -154,6 +154,18 @@ class ClusterCommandsTest extends CliTest {
     }
 
     @Test
+    void status_names_the_node_whose_clock_is_wrong() {
+        JsonObject status = members.copy();
+        status.getJsonArray("nodes").getJsonObject(0).put("clock", JsonObject.of("state", "ok", "detail", null));
+        status.getJsonArray("nodes").getJsonObject(1).put("clock", JsonObject.of("detail", "It is ahead."));
+        node.route("GET /cluster/status", 200, status);
+
+        assertThat(run("cluster", "status").succeeded().lines())
+                .hasSize(5)
+                .endsWith("Check the clock of node-two. It is ahead.");
+    }
+
+    @Test
     void status_says_once_what_conditional_writes_wait_for() {
         JsonObject status = members.copy();
         status.getJsonArray("nodes")

@@ -46,7 +46,8 @@ public final class InternalCalls {
         this.status = status;
         RequestRules rules = ConfiguredRules.of(config);
         PeerGate gate = new PeerGate(bus, config, topology, lives, levels);
-        InternalRoutes internal = new InternalRoutes(bus, rules, config, gate, readGate, new TakenCalls(), topology);
+        InternalRoutes internal =
+                new InternalRoutes(bus, rules, config, gate, readGate, new TakenCalls(), topology, clock);
         ClusterRoutes cluster =
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs());
         PeerCalls.all()

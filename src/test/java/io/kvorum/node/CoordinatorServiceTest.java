@@ -7,6 +7,7 @@ import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.RenewActor;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
@@ -68,7 +69,7 @@ class CoordinatorServiceTest {
                         new NodeBus(storage, "node1"),
                         call -> Promise.<Wire.Reply>promise().future(),
                         time.scheduler(),
-                        time.clock(),
+                        new ClusterClock(time.clock(), config.clock().maxSkewMs()),
                         entropy,
                         () -> Long.MAX_VALUE),
                 new CoordinatorService.Listeners(

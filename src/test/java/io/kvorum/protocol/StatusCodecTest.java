@@ -3,6 +3,7 @@ package io.kvorum.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.version.MalformedRecordException;
@@ -14,8 +15,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StatusCodecTest {
     @Test
     void what_was_written_is_read_again() throws MalformedRecordException {
-        NodeStatus known =
-                new NodeStatus("up", "0.1.0", 2L, 4, 1L, 2L, 3L, 4L, 5L, new VotingStatus("0.2", "waiting", "For b"));
+        NodeStatus known = new NodeStatus(
+                "up",
+                "0.1.0",
+                2L,
+                4,
+                1L,
+                2L,
+                3L,
+                4L,
+                5L,
+                new VotingStatus("0.2", "waiting", "For b"),
+                "0a1b",
+                new ClockStatus("wrong", -7L, "Set it"));
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

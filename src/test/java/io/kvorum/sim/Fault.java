@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 
@@ -59,15 +60,35 @@ record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int 
         /** The wall clock jumps to and fro. */
         CLOCK_JUMPS,
         JOIN,
-        LEAVE
+        LEAVE,
+        /** The wall clock jumps by hours, and the node may be restarted with it. Only {@link #drawWrongClocks} draws it. */
+        CLOCK_HOURS_OFF
     }
 
     private static final int MOST = 14;
+    private static final int WRONG_CLOCKS = 4;
     private static final int MOST_LOST_DISKS = 2;
 
     /** Faults for a run of about this length. */
     static List<Fault> draw(Random random, SimSettings settings, long lengthMillis) {
-        return draw(random, settings, lengthMillis, random.nextInt(MOST + 1), Kind.values());
+        Kind[] kinds = EnumSet.range(Kind.LOSS, Kind.LEAVE).toArray(Kind[]::new);
+        return draw(random, settings, lengthMillis, random.nextInt(MOST + 1), kinds);
+    }
+
+    /**
+     * One clock after the other is hours off, for a majority of wrong clocks would be right by definition. No other fault cuts a node off,
+     * for one that starts without reaching anybody has only its own clock to go by.
+     */
+    static List<Fault> drawWrongClocks(Random random, SimSettings settings, long lengthMillis) {
+        List<Fault> faults = draw(random, settings, lengthMillis, 3, Kind.DUPLICATION, Kind.REORDERING, Kind.SLOW_DISK);
+        long turnMillis = lengthMillis / WRONG_CLOCKS;
+        for (int i = 0; i < WRONG_CLOCKS; i++) {
+            int node = random.nextInt(settings.nodes());
+            // Each run has all four cases: ahead and behind, with and without a restart.
+            int amount = WRONG_CLOCKS * random.nextInt(48) + i;
+            faults.add(new Fault(Kind.CLOCK_HOURS_OFF, i * turnMillis, turnMillis * 2 / 3, node, node, amount));
+        }
+        return faults;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.cluster.Topology;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Makes faults happen, each at its time, and mends them. */
@@ -127,6 +128,7 @@ final class FaultPlayer {
                 }
                 after(fault.forMillis(), () -> node.clock().skew(0));
             }
+            case CLOCK_HOURS_OFF -> hoursOff(fault, node);
             case JOIN ->
                 cluster.nodes().stream()
                         .skip(cluster.settings().nodes())
@@ -135,6 +137,17 @@ final class FaultPlayer {
                         .ifPresent(SimNode::start);
             case LEAVE -> leave(node, SimSettings.id(fault.other()));
         }
+    }
+
+    private void hoursOff(Fault fault, SimNode node) {
+        boolean ahead = fault.amount() % 4 < 2;
+        node.clock().skew((ahead ? 1 : -1) * TimeUnit.HOURS.toMillis(1 + fault.amount() / 4));
+        cluster.coverage().count(ahead ? "clock hours ahead" : "clock hours behind");
+        if (fault.amount() % 2 == 0) {
+            cluster.coverage().count("start with a wrong clock");
+            after(fault.forMillis() / 3, () -> crash(node, DOWN_MILLIS, false));
+        }
+        after(fault.forMillis(), () -> node.clock().skew(0));
     }
 
     /** One clock alone is never off by more than nodes put up with, two may differ by more. */

@@ -112,7 +112,10 @@ final class LaterWrites {
         cluster.coverage().count("unknown attributes written");
         Record known = replicas.get(0).held(key);
         Versioned held = known == null ? Versioned.empty() : known.versioned();
-        long now = replicas.get(0).clock().wallMillis();
+        // No node makes a timestamp of a clock that is hours off.
+        long right = new SimClock(cluster.time()).wallMillis();
+        long own = replicas.get(0).clock().wallMillis();
+        long now = Math.abs(own - right) > SimSettings.MAX_SKEW_MILLIS ? right : own;
         HybridTimestamp timestamp =
                 HybridTimestamp.ofMillis(Math.max(now, held.maxTimestamp().millis() + 1));
         Record record = Record.of(key, written(held, ++writes, timestamp));

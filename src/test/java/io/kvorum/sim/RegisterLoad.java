@@ -20,6 +20,8 @@ final class RegisterLoad {
     private static final long BURST_NANOS = 2 * MILLI;
     /** Nodes count whole milliseconds. */
     private static final long LEAST_SLACK_MILLIS = 2;
+    /** A node that goes by the time of the others knows it no better than a ping can tell. */
+    private static final long ROUND_TRIP_MILLIS = 200;
 
     private final SimCluster cluster;
     private final List<Fault> faults;
@@ -35,8 +37,10 @@ final class RegisterLoad {
         this.client = new RegisterClient(cluster, random);
         boolean wrongClocks = faults.stream()
                 .anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_SKEW || fault.kind() == Fault.Kind.CLOCK_JUMPS);
-        this.registers = new Registers(
-                cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : LEAST_SLACK_MILLIS);
+        boolean borrowedTime = faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_HOURS_OFF);
+        long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : LEAST_SLACK_MILLIS;
+        this.registers =
+                new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
     }
 
     Registers registers() {

@@ -4,6 +4,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
@@ -69,7 +70,12 @@ final class SimProcess {
         this.disk = disk;
         this.listener = listener;
         this.ports = new CoordinatorService.Ports(
-                new NodeBus(bus, config.node().id()), wire, loop, clock, entropy, () -> Long.MAX_VALUE);
+                new NodeBus(bus, config.node().id()),
+                wire,
+                loop,
+                new ClusterClock(clock, config.clock().maxSkewMs()),
+                entropy,
+                () -> Long.MAX_VALUE);
         this.view = new NodeView(config.node().id(), config.quorum().n());
         this.calls = new InternalCalls(
                 ports.bus(), config, clock, view.readGate(), view::topology, view::lives, view::levels, () -> status);
@@ -78,7 +84,7 @@ final class SimProcess {
     /** Starts from the ground up, as {@link io.kvorum.node.Node} does. */
     Future<Void> start(StorageSettings settings, long snapshotMillis) {
         return StorageService.open(
-                        new StoragePorts(disk, loop, clock, loop, ports.entropy()),
+                        new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy()),
                         settings,
                         NodeOptions.retention(config),
                         listener)
@@ -188,6 +194,10 @@ final class SimProcess {
     /** Null while not all members know conditional writes. */
     VotingStatus voting() {
         return coordinator == null ? null : coordinator.voters().status();
+    }
+
+    ClusterClock clock() {
+        return ports.clock();
     }
 
     StorageService storage() {

@@ -139,6 +139,19 @@ final class Simulation {
         return simulation.run();
     }
 
+    /** Runs a seed in which clocks are hours off. Values end in odd seeds, and clients write conditionally in even ones. */
+    static Report runWrongClocks(long seed, Consumer<String> log) {
+        boolean rounds = seed % 2 == 0;
+        SimSettings settings =
+                rounds ? settings(seed).conditional() : settings(seed).purging().ending();
+        List<Fault> faults = Fault.drawWrongClocks(new Random(seed + 2), settings, lengthMillis(settings));
+        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.done(settings), log);
+        if (rounds) {
+            simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
+        }
+        return simulation.run();
+    }
+
     private Report run() {
         comeUp();
         work();

@@ -131,7 +131,9 @@ public final class Forgetting {
 
         /** Yields whether the record is gone. */
         private Future<Boolean> decide(ReadTally tally, Replicas.Held own) {
-            if (tally.verdict() != Verdict.MET || ring.get() != by) {
+            if (tally.verdict() != Verdict.MET
+                    || ring.get() != by
+                    || !ports.clock().isConfirmed()) {
                 return Future.succeededFuture(false);
             }
             RepairPlan plan = tally.repairPlan();

@@ -119,6 +119,7 @@ public final class OldRecords {
     /** Answers as {@link PurgeRequest} says. */
     public List<Boolean> purge(PurgeRequest request) {
         if (!retention.isLimited()
+                || !clock.isConfirmed()
                 || clock.nanoTime() - changedNanos < TimeUnit.MILLISECONDS.toNanos(retention.underWayMillis())) {
             return null;
         }

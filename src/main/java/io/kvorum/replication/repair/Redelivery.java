@@ -139,7 +139,8 @@ public final class Redelivery implements Hints {
         }
 
         private boolean isForgettable(Record record) {
-            return settings.retention().isForgettable(record, ports.clock().wallMillis());
+            return ports.clock().isConfirmed()
+                    && settings.retention().isForgettable(record, ports.clock().wallMillis());
         }
 
         /** While the node is away the eldest may have ended, and would take the room of others. */
@@ -186,7 +187,9 @@ public final class Redelivery implements Hints {
                 }
                 if (settings.retention().holdsOldValue(record, now)) {
                     // The key may have been deleted since, and the tombstone be gone before this arrives.
-                    drop(record);
+                    if (ports.clock().isConfirmed()) {
+                        drop(record);
+                    }
                     continue;
                 }
                 calls.add(ports.replicas().copy(node, record, until).transform(done -> settled(record, done.cause())));

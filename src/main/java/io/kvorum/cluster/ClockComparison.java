@@ -1,0 +1,161 @@
+package io.kvorum.cluster;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Compares this node's wall clock with those of the other members. Pure, and not thread-safe.
+ *
+ * <p>Each wall clock is known by its <i>origin</i>: what it showed when this node's monotonic clock showed zero. An origin stays the same
+ * until the clock is set, so the last reading of a member still counts while that member is down. Members of versions that tell no clock
+ * do not count at all.
+ */
+final class ClockComparison {
+    private final long maxSkewMillis;
+    private final Map<String, Reading> readings = new HashMap<>();
+    private final Set<String> olderVersions = new HashSet<>();
+    /** Null until the node knows its cluster. */
+    private Set<String> others;
+
+    private Result last;
+    /** Whether the node's clock has jumped away from the time in use, and no majority has followed. */
+    private boolean jumped;
+    /** Whether most members agreed with the time in use before the node's clock left it, and it has not come back. */
+    private boolean hadMajority;
+
+    /**
+     * What the node knows of the time.
+     *
+     * @param origin of the time that the node goes by
+     * @param offsetMillis how far the node's clock is ahead of that time if it is wrong or has jumped. Else how far it is ahead of
+     *     the members that dispute it, or of those that agree
+     * @param unanimous whether there are other members, and none is known to have a wrong clock or to tell none
+     */
+    record Result(ClockState state, long origin, long offsetMillis, boolean unanimous) {}
+
+    /** @param jumpedAway whether the member's clock agreed with this node's, and was then set to another time */
+    private record Reading(long origin, long uncertainty, boolean jumpedAway) {}
+
+    ClockComparison(long ownOrigin, long maxSkewMillis) {
+        this.maxSkewMillis = maxSkewMillis;
+        this.last = new Result(ClockState.UNCONFIRMED, ownOrigin, 0, false);
+    }
+
+    /** Sets who the other members are. */
+    void members(Collection<String> otherMembers) {
+        others = Set.copyOf(otherMembers);
+        readings.keySet().retainAll(others);
+        olderVersions.retainAll(others);
+    }
+
+    /** Takes a reading of a member's clock, whose true origin is within the uncertainty of this one. */
+    void hear(String member, long origin, long uncertainty) {
+        if (others == null || !others.contains(member)) {
+            return;
+        }
+        olderVersions.remove(member);
+        Reading before = readings.get(member);
+        Reading now = new Reading(origin, uncertainty, false);
+        if (before != null) {
+            long moved = Math.abs(origin - before.origin()) - uncertainty - before.uncertainty();
+            if (moved <= 0 && uncertainty > Math.max(before.uncertainty(), maxSkewMillis / 2)) {
+                // A slow answer that fits the last reading would only blur it.
+                return;
+            }
+            boolean jumps = moved > maxSkewMillis / 2 && agrees(before, last.origin());
+            now = new Reading(origin, uncertainty, !agrees(now, last.origin()) && (jumps || before.jumpedAway()));
+        }
+        readings.put(member, now);
+    }
+
+    /** Notes that a member has answered without telling its clock. */
+    void hearNone(String member) {
+        if (others != null && others.contains(member)) {
+            readings.remove(member);
+            olderVersions.add(member);
+        }
+    }
+
+    /** Whether the member has answered since this node started or its clock last jumped. */
+    boolean hasHeard(String member) {
+        return readings.containsKey(member) || olderVersions.contains(member);
+    }
+
+    /**
+     * Notes that the node's wall clock has jumped against its monotonic clock. Either may be at fault, for the monotonic one stands still
+     * while a machine sleeps. So the readings, which rest on it, are void.
+     */
+    void ownClockJumped() {
+        hadMajority = jumped ? hadMajority : last.state().hasMajority();
+        jumped = true;
+        readings.clear();
+    }
+
+    /** Compares all that was heard with the node's wall clock as it is now. */
+    Result compare(long ownOrigin) {
+        jumped &= Math.abs(ownOrigin - last.origin()) > maxSkewMillis;
+        last = others == null ? withoutMajority(ownOrigin) : amongMembers(ownOrigin);
+        jumped &= !last.state().hasMajority();
+        hadMajority &= jumped || last.state() == ClockState.WRONG;
+        return last;
+    }
+
+    private Result amongMembers(long ownOrigin) {
+        int majority = (1 + others.size() - olderVersions.size()) / 2 + 1;
+        int agreeing = 1 + count(reading -> agrees(reading, ownOrigin));
+        if (agreeing >= majority) {
+            boolean unanimous = agreeing > Math.max(1, readings.size()) && olderVersions.isEmpty();
+            return new Result(ClockState.OK, ownOrigin, offsetFromMedian(ownOrigin), unanimous);
+        }
+        long theirs = median(any -> true, ownOrigin);
+        // The time before a jump is a witness too. Without it, two members could not tell which of them is wrong.
+        boolean witness = hadMajority && Math.abs(theirs - last.origin()) <= maxSkewMillis;
+        int backing = count(reading -> agrees(reading, theirs)) + (witness ? 1 : 0);
+        if (backing >= majority && Math.abs(ownOrigin - theirs) > maxSkewMillis) {
+            return new Result(ClockState.WRONG, theirs, ownOrigin - theirs, false);
+        }
+        if (!jumped && agreeing + count(reading -> reading.jumpedAway() && !agrees(reading, ownOrigin)) >= majority) {
+            return new Result(ClockState.OK, ownOrigin, offsetFromMedian(ownOrigin), false);
+        }
+        return withoutMajority(ownOrigin);
+    }
+
+    private Result withoutMajority(long ownOrigin) {
+        if (jumped) {
+            return new Result(ClockState.JUMPED, last.origin(), ownOrigin - last.origin(), false);
+        }
+        Predicate<Reading> objects = reading -> !agrees(reading, ownOrigin) && !reading.jumpedAway();
+        if (count(objects) > count(reading -> agrees(reading, ownOrigin))) {
+            return new Result(ClockState.DISPUTED, ownOrigin, ownOrigin - median(objects, ownOrigin), false);
+        }
+        return new Result(ClockState.UNCONFIRMED, ownOrigin, offsetFromMedian(ownOrigin), false);
+    }
+
+    /** A clock counts as different only when the round trip cannot explain it. */
+    private boolean agrees(Reading reading, long origin) {
+        return Math.abs(reading.origin() - origin) <= maxSkewMillis + reading.uncertainty();
+    }
+
+    private int count(Predicate<Reading> which) {
+        return (int) readings.values().stream().filter(which).count();
+    }
+
+    private long offsetFromMedian(long ownOrigin) {
+        return ownOrigin - median(reading -> agrees(reading, ownOrigin), ownOrigin);
+    }
+
+    /** Of two in the middle the earlier one: a time that is behind ends no value too soon. */
+    private long median(Predicate<Reading> which, long ifNone) {
+        List<Long> origins = readings.values().stream()
+                .filter(which)
+                .map(Reading::origin)
+                .sorted()
+                .toList();
+        return origins.isEmpty() ? ifNone : origins.get((origins.size() - 1) / 2);
+    }
+}

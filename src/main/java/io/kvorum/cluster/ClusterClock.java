@@ -1,0 +1,170 @@
+package io.kvorum.cluster;
+
+import io.kvorum.port.Clock;
+import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The time by which a node stores, ends and removes values. It is the machine's wall clock unless that is wrong by the other members'
+ * clocks, or has jumped. Then it is the members' time, or the time from before the jump, carried on by the monotonic clock. Every look at
+ * it checks for a jump, so no timestamp is ever made of one. Callable from any thread.
+ */
+public final class ClusterClock implements Clock {
+    /** Two clocks cannot be read at the same instant, so a smaller difference proves no jump. */
+    private static final long LEAST_JUMP_MILLIS = 1_000;
+
+    private final Clock machine;
+    private final long maxSkewMillis;
+    private final long jumpMillis;
+    private final ClockComparison comparison;
+    private long jumpedNanos;
+    private volatile Known known;
+
+    /** @param ownOrigin of the machine's wall clock when it was compared */
+    private record Known(long ownOrigin, ClockComparison.Result result) {}
+
+    /** @param maxSkewMillis by how much two clocks may differ and still agree */
+    public ClusterClock(Clock machine, long maxSkewMillis) {
+        this.machine = machine;
+        this.maxSkewMillis = maxSkewMillis;
+        this.jumpMillis = Math.max(LEAST_JUMP_MILLIS, maxSkewMillis);
+        this.jumpedNanos = machine.nanoTime();
+        long origin = ownOrigin();
+        this.comparison = new ClockComparison(origin, maxSkewMillis);
+        this.known = new Known(origin, comparison.compare(origin));
+    }
+
+    @Override
+    public long wallMillis() {
+        long wall = machine.wallMillis();
+        long monotonic = millis(machine.nanoTime());
+        Known now = known;
+        if (isJump(wall - monotonic, now)) {
+            return compare().origin() + millis(machine.nanoTime());
+        }
+        return now.result().origin() == now.ownOrigin() ? wall : now.result().origin() + monotonic;
+    }
+
+    @Override
+    public long nanoTime() {
+        return machine.nanoTime();
+    }
+
+    @Override
+    public boolean isConfirmed() {
+        return state() == ClockState.OK;
+    }
+
+    @Override
+    public boolean allMembersAgree() {
+        return result().unanimous();
+    }
+
+    /** What the node knows of the machine's wall clock at this moment. */
+    public ClockState state() {
+        return result().state();
+    }
+
+    /** How far the machine's wall clock is ahead, negative when it is behind. */
+    public long offsetMillis() {
+        return result().offsetMillis();
+    }
+
+    /** Sets who the other members are. */
+    public synchronized void members(Collection<String> others) {
+        comparison.members(others);
+        compare();
+    }
+
+    /**
+     * Takes a member's answer, which has just arrived.
+     *
+     * @param wallMillis what its wall clock showed; empty when its version does not tell
+     * @param askedNanos when it was asked
+     */
+    public synchronized void hear(String member, OptionalLong wallMillis, long askedNanos) {
+        noticeJump();
+        if (wallMillis.isEmpty()) {
+            comparison.hearNone(member);
+        } else if (askedNanos - jumpedNanos >= 0) {
+            long halfTrip = (machine.nanoTime() - askedNanos) / 2;
+            comparison.hear(member, wallMillis.getAsLong() - millis(askedNanos + halfTrip), millis(halfTrip) + 1);
+        }
+        compare();
+    }
+
+    /** Whether the member has answered since this node started or its clock last jumped. */
+    public synchronized boolean hasHeard(String member) {
+        return comparison.hasHeard(member);
+    }
+
+    /** The state in words, for operators. */
+    public ClockStatus status() {
+        ClockComparison.Result now = result();
+        return new ClockStatus(now.state().name().toLowerCase(Locale.ROOT), now.offsetMillis(), detail(now));
+    }
+
+    private String detail(ClockComparison.Result now) {
+        String by = seconds(Math.abs(now.offsetMillis()));
+        String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
+        String limit = ", and clock.maxSkewMs allows " + seconds(maxSkewMillis) + ". ";
+        String refuses = "The node removes nothing and refuses requests that need the time. ";
+        return switch (now.state()) {
+            case OK, UNCONFIRMED -> null;
+            case WRONG ->
+                differs + "most members" + limit + "The node goes by their time and removes nothing. Set its clock.";
+            case DISPUTED ->
+                differs + "other members" + limit + "No time has a majority. " + refuses + "Set the clocks.";
+            case JUMPED ->
+                "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " ahead" : " back")
+                        + ", and too few members have answered since. " + refuses
+                        + "Set its clock, or restart the node if the new time is right.";
+        };
+    }
+
+    private static String seconds(long millis) {
+        long rounded = millis < 60_000 ? millis : Math.round(millis / 1e3) * 1_000;
+        return BigDecimal.valueOf(rounded, 3).stripTrailingZeros().toPlainString() + " s";
+    }
+
+    private ClockComparison.Result result() {
+        Known now = known;
+        return isJump(machine.wallMillis() - millis(machine.nanoTime()), now) ? compare() : now.result();
+    }
+
+    private synchronized ClockComparison.Result compare() {
+        long origin = noticeJump();
+        known = new Known(origin, comparison.compare(origin));
+        return known.result();
+    }
+
+    /** Yields the origin of the machine's wall clock. */
+    private long noticeJump() {
+        long origin = ownOrigin();
+        if (isJump(origin, known)) {
+            comparison.ownClockJumped();
+            jumpedNanos = machine.nanoTime();
+            known = new Known(origin, comparison.compare(origin));
+        }
+        return origin;
+    }
+
+    private boolean isJump(long ownOrigin, Known before) {
+        return Math.abs(ownOrigin - before.ownOrigin()) > jumpMillis;
+    }
+
+    /** Reads again when the thread was held up between the two clocks, which would look like a jump. */
+    private long ownOrigin() {
+        long before = millis(machine.nanoTime());
+        long wall = machine.wallMillis();
+        long after = millis(machine.nanoTime());
+        return after - before <= 1 ? wall - after : machine.wallMillis() - millis(machine.nanoTime());
+    }
+
+    private static long millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+}

@@ -1,0 +1,41 @@
+package io.kvorum.protocol;
+
+import io.kvorum.json.JsonBytes;
+import io.kvorum.version.MalformedRecordException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.util.OptionalLong;
+
+/**
+ * The answer to a ping, {@code {"clockMillis":1795387444489}}: what the machine's wall clock shows. Versions before 0.3.0 send and get no
+ * body. It is no header because signatures cover the body, and cannot cover a new header without locking those versions out.
+ */
+public final class PingCodec {
+    private static final String CLOCK = "clockMillis";
+
+    private PingCodec() {}
+
+    /** The answer's body. */
+    public static byte[] encode(long wallMillis) {
+        return JsonBytes.line(json -> json.writeNumberField(CLOCK, wallMillis));
+    }
+
+    /**
+     * Reads an answer's body; empty when it tells no clock.
+     *
+     * @throws MalformedRecordException when there is a body that is no JSON object
+     */
+    public static OptionalLong decode(Buffer bodyOrNull) throws MalformedRecordException {
+        if (bodyOrNull == null || bodyOrNull.length() == 0) {
+            return OptionalLong.empty();
+        }
+        try {
+            return new JsonObject(bodyOrNull).getValue(CLOCK) instanceof Number millis
+                    ? OptionalLong.of(millis.longValue())
+                    : OptionalLong.empty();
+        } catch (DecodeException | ClassCastException e) {
+            throw MalformedRecordException.content("The answer to a ping is no JSON object");
+        }
+    }
+}

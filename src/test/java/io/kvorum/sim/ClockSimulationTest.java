@@ -1,0 +1,14 @@
+package io.kvorum.sim;
+
+import io.kvorum.check.Porcupine;
+import org.junit.jupiter.api.Test;
+
+/** Simulated clusters in which one clock after the other is hours off. {@link SeedTest} has the properties of {@code clocks}. */
+class ClockSimulationTest {
+    @Test
+    void values_end_on_time_and_histories_stay_linearizable() {
+        Porcupine.require();
+        new SeedTest("clocks", ClockSimulationTest.class, 2, Simulation::runWrongClocks)
+                .run("clock hours ahead", "clock hours behind", "start with a wrong clock", "ended record removed");
+    }
+}
