@@ -15,7 +15,8 @@ final class Directories {
     private Directories() {}
 
     /**
-     * Creates the directory with those above it, unless it is there, and has their names on disk.
+     * Creates the directory with those above it, unless it is there, and has their names on disk. What it creates is for its owner
+     * alone; a directory that is there keeps its mode.
      *
      * @return its real path
      * @throws StorageException IO when that cannot be done
@@ -27,7 +28,7 @@ final class Directories {
             for (Path path = absolute; path != null && !Files.exists(path); path = path.getParent()) {
                 created.add(path);
             }
-            Files.createDirectories(absolute);
+            Files.createDirectories(absolute, OwnerOnly.directory(absolute));
             for (Path path : created) {
                 FileChannel parent = open(path.getParent());
                 if (parent != null) {

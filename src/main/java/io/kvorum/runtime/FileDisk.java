@@ -118,7 +118,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     private static FileChannel lock(Path directory) throws IOException {
         Path file = directory.resolve(LOCK);
         FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                OwnerOnly.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             FileLock lock = channel.tryLock();
             if (lock == null) {
@@ -212,7 +212,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     public DiskFile open(String name) throws IOException {
         try {
             Path path = path(name);
-            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileChannel channel = OwnerOnly.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             return new OpenFile(channel, overwriting.apply(path));
         } catch (IOException e) {
             throw isRefusal(e)
