@@ -16,14 +16,19 @@ import java.util.regex.Pattern;
  * What a command sees of the process: its streams, always UTF-8 whatever the locale, and its environment.
  *
  * @param out bytes, because a value is bytes
+ * @param err shows control characters as text
+ * @param rawErr the same stream, for the carriage return of a progress bar
  * @param watched whether {@code err} is a terminal, so that a line may be written over
  * @param answered whether {@code in} is one too, so that somebody can answer a question
  */
 record Console(
-        InputStream in, OutputStream out, PrintWriter err, Map<String, String> env, boolean watched, boolean answered) {
-    /** But line ends and tabs. */
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x80-\\x9f&&[^\\n\\t]]");
-
+        InputStream in,
+        OutputStream out,
+        PrintWriter err,
+        PrintWriter rawErr,
+        Map<String, String> env,
+        boolean watched,
+        boolean answered) {
     /** One of ours or a JWT, typed where a name or a path belongs. */
     private static final Pattern TOKEN = Pattern.compile("kvt_[\\w-]{43}|\\beyJ[\\w-]++\\.eyJ[\\w-]++\\.[\\w-]++");
 
@@ -32,12 +37,12 @@ record Console(
     }
 
     static Console of(InputStream in, OutputStream out, OutputStream err, Map<String, String> env) {
-        return new Console(in, out, writer(err), env, false, false);
+        return new Console(in, out, writer(new TerminalOutput(err)), writer(err), env, false, false);
     }
 
     /** The same, with a terminal behind {@code err}, and behind {@code in} when somebody can answer there. */
     Console watching(boolean answering) {
-        return new Console(in, out, err, env, true, answering);
+        return new Console(in, out, err, rawErr, env, true, answering);
     }
 
     private static PrintWriter writer(OutputStream stream) {
@@ -51,18 +56,11 @@ record Console(
 
     /** Prints text and a line end. What a node said stays text: a terminal would obey control characters in it. */
     void println(String text) {
-        print((visible(text) + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** With control characters as JSON writes them, so that JSON means the same as before. */
-    private static String visible(String text) {
-        return CONTROL.matcher(text)
-                .replaceAll(
-                        found -> String.format("\\\\u%04x", (int) found.group().charAt(0)));
+        print((TerminalOutput.visible(text) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Prints bytes as they are.
+     * Prints bytes, which reach a file or a pipe as they are.
      *
      * @throws UncheckedIOException when nobody reads any more
      */
@@ -77,13 +75,19 @@ record Console(
 
     /** Tells a person how a long command gets on, in one line that is no part of its result. */
     void tell(String sentence) {
-        err.println("kvorum: " + visible(sentence.strip().replaceAll("\\s*\\R\\s*", " ")));
+        err.println("kvorum: " + sentence.strip().replaceAll("\\s*\\R\\s*", " "));
         err.flush();
+    }
+
+    /** Writes over the beginning of the last line of a terminal. */
+    void overwriteLine(String text) {
+        rawErr.print("\r" + TerminalOutput.visible(text));
+        rawErr.flush();
     }
 
     /** Whether a person says yes. Nobody does where {@link #answered} is false. */
     boolean agrees(String question) {
-        err.print(visible(question) + " [y/N] ");
+        err.print(question + " [y/N] ");
         err.flush();
         try {
             String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();

@@ -22,7 +22,8 @@ final class Logging {
     static void configure(LogConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        LogQueue queue = new LogQueue(encoder(context, config.format()), new BufferedOutputStream(System.out, BUFFER));
+        LogQueue queue = new LogQueue(
+                encoder(context, config.format()), new BufferedOutputStream(Terminal.guarded(System.out), BUFFER));
         queue.setContext(context);
         queue.start();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -48,9 +48,14 @@ public final class Main {
     }
 
     private static Console console() {
+        // The colours of a help text are control characters too, which a terminal would be shown as text.
+        System.setProperty("picocli.ansi", "false");
         // Not System.out: its charset is the locale's, and a value is written byte for byte.
-        Console console =
-                Console.of(System.in, new StandardOutput(), new FileOutputStream(FileDescriptor.err), System.getenv());
+        Console console = Console.of(
+                System.in,
+                Terminal.guarded(new StandardOutput()),
+                new FileOutputStream(FileDescriptor.err),
+                System.getenv());
         return Terminal.isBehind(Terminal.ERR) ? console.watching(Terminal.isBehind(Terminal.IN)) : console;
     }
 

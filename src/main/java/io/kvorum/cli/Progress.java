@@ -13,7 +13,6 @@ import java.util.function.LongToDoubleFunction;
 final class Progress implements Report, AutoCloseable {
     private static final long PAUSE_NANOS = 200_000_000;
     private static final int CELLS = 20;
-    private static final String CLEAR = "\r\u001b[K";
 
     private final Console console;
     private final boolean watched;
@@ -25,7 +24,9 @@ final class Progress implements Report, AutoCloseable {
 
     private volatile long keys;
     private long drawn;
-    private boolean isDrawn;
+    /** How many columns the bar takes on the screen. */
+    private int width;
+
     private boolean done;
     /** Neighbours of which the same is to be said. */
     private long firstRefused;
@@ -60,9 +61,9 @@ final class Progress implements Report, AutoCloseable {
         long now = clock.nanoTime();
         if (watched && now - drawn >= PAUSE_NANOS) {
             drawn = now;
-            isDrawn = true;
-            console.err().print(CLEAR + bar(arrived, part.applyAsDouble(arrived), (now - begun) / 1e9));
-            console.err().flush();
+            String bar = bar(arrived, part.applyAsDouble(arrived), (now - begun) / 1e9);
+            console.overwriteLine(bar + " ".repeat(Math.max(0, width - bar.length())));
+            width = Math.max(width, bar.length());
         }
     }
 
@@ -94,9 +95,17 @@ final class Progress implements Report, AutoCloseable {
 
     @Override
     public void waiting(String why) {
+        tell("waiting: " + why);
+    }
+
+    void warn(String sentence) {
+        tell("warning: " + sentence);
+    }
+
+    private void tell(String sentence) {
         tellRefused();
         clear();
-        console.tell("waiting: " + why);
+        console.tell(sentence);
     }
 
     private void tellRefused() {
@@ -111,9 +120,10 @@ final class Progress implements Report, AutoCloseable {
     }
 
     private void clear() {
-        if (isDrawn) {
-            console.err().print(CLEAR);
-            isDrawn = false;
+        if (width > 0) {
+            console.overwriteLine(" ".repeat(width));
+            console.overwriteLine("");
+            width = 0;
         }
     }
 
@@ -139,7 +149,6 @@ final class Progress implements Report, AutoCloseable {
         }
         tellRefused();
         clear();
-        console.err().flush();
         if (!done) {
             stopped();
         }

@@ -17,10 +17,15 @@ final class Table {
     Table row(Object... cells) {
         String[] row = new String[cells.length];
         for (int i = 0; i < cells.length; i++) {
-            row[i] = cells[i] == null ? "-" : cells[i].toString();
+            row[i] = cells[i] == null ? "-" : shown(cells[i].toString());
         }
         rows.add(row);
         return this;
+    }
+
+    /** A cell stays on its line, and is measured as it is printed. */
+    private static String shown(String cell) {
+        return TerminalOutput.visible(cell).replace("\n", "\\n").replace("\t", "\\t");
     }
 
     @Override

@@ -1,27 +1,46 @@
 package io.kvorum.cli;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Tells whether a person sits behind a stream of the process. */
 final class Terminal {
     static final int IN = 0;
+    static final int OUT = 1;
     static final int ERR = 2;
 
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     private Terminal() {}
 
-    /** @param descriptor {@link #IN} or {@link #ERR} */
+    /** @param descriptor {@link #IN}, {@link #OUT} or {@link #ERR} */
     static boolean isBehind(int descriptor) {
         try {
-            String device = Files.readSymbolicLink(DESCRIPTORS.resolve(Integer.toString(descriptor)))
-                    .toString();
-            return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
+            return isTerminal(Files.readSymbolicLink(DESCRIPTORS.resolve(Integer.toString(descriptor))));
         } catch (IOException | UnsupportedOperationException e) {
             return hasConsole();
         }
+    }
+
+    /** Standard output as commands write to it: a terminal gets no control characters, and all else gets each byte. */
+    static OutputStream guarded(OutputStream standardOutput) {
+        return isBehind(OUT) ? new TerminalOutput(standardOutput) : standardOutput;
+    }
+
+    /** The same for a file that was named, as {@code /dev/tty} or {@code /dev/stdout} may be. */
+    static OutputStream guarded(OutputStream out, Path file) {
+        try {
+            return isTerminal(file.toRealPath()) ? new TerminalOutput(out) : out;
+        } catch (IOException namelessPipe) {
+            return out;
+        }
+    }
+
+    private static boolean isTerminal(Path file) {
+        String device = file.toString();
+        return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
     }
 
     /** What Java knows, which looks at input and output together. */

@@ -49,7 +49,7 @@ class ProgressTest {
             progress.refused(3, "bad");
             progress.done();
         }
-        assertThat(told()).endsWith("left\r\u001b[Kkvorum: line 3: bad\n");
+        assertThat(told()).matches("\r.{52}\r {52}\rkvorum: line 3: bad\n");
     }
 
     @Test
