@@ -70,7 +70,7 @@ final class AccountsOption {
     /** Adds or replaces one account, which is chosen while no other command can change the file. */
     static void change(NamedFile file, Console console, Function<Accounts, Account> choice) {
         FileFailures.named("Changing", file.path().toString(), () -> {
-            try (FileReplacement replacement = new FileReplacement(file.path(), PATIENCE)) {
+            try (FileReplacement replacement = FileReplacement.locked(file.path(), PATIENCE)) {
                 Accounts before = Files.notExists(file.path()) ? Accounts.NONE : read(file);
                 replacement.commit(AccountsCodec.encode(before.with(choice.apply(before))));
             }

@@ -9,23 +9,29 @@ import io.vertx.core.Future;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
         description = "Write all keys and values of the running cluster to a file for kvorum restore.",
+        exitCodeList = {
+            "0:the backup is complete",
+            "1:the file could not be written, or the account may not read all keys",
+            ExitStatusHelp.USAGE,
+            "4:the cluster has no lists yet: it is being upgraded",
+            "5:no node or too few replicas answered; there is no new backup"
+        },
         footer = {
             "%nThe file is there when it is complete: until then it has another name.",
+            "A new one is readable by its owner alone; one that is replaced keeps its mode.",
             "%nExamples:",
             "  kvorum backup monday.backup",
+            "  kvorum backup rescue.backup --r one",
             "  kvorum backup | gzip > monday.backup.gz"
         })
 final class BackupCommand extends ClientCommand {
@@ -37,6 +43,9 @@ final class BackupCommand extends ClientCommand {
             description = "Where to write; without it, or with -, to standard output.")
     private String file = STANDARD_OUTPUT;
 
+    @Mixin
+    private ReadQuorumOption r;
+
     BackupCommand(Console console) {
         super(console);
     }
@@ -44,35 +53,29 @@ final class BackupCommand extends ClientCommand {
     @Override
     void execute() {
         boolean toFile = !file.equals(STANDARD_OUTPUT);
-        askOften(cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
-            if (toFile) {
-                toFile(cluster);
-            } else {
-                backup(cluster, console().out());
-            }
-        }));
+        askOften(r.applied(
+                this::quorum,
+                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                    if (toFile) {
+                        toFile(cluster);
+                    } else {
+                        backup(cluster, console().out());
+                    }
+                })));
     }
 
     private void toFile(ClusterCalls cluster) throws IOException {
         Path path = TypedPath.of(file);
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             try (OutputStream device = Files.newOutputStream(path)) {
-                backup(cluster, device);
+                backup(cluster, Terminal.guarded(device, path));
             }
             return;
         }
-        Path part = path.resolveSibling(path.getFileName() + ".part");
-        try {
-            long keys;
-            try (FileChannel channel = FileChannel.open(
-                    part, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-                keys = backup(cluster, Channels.newOutputStream(channel));
-                channel.force(true);
-            }
-            Files.move(part, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        try (FileReplacement replacement = FileReplacement.unlocked(path)) {
+            long keys = backup(cluster, replacement.stream());
+            replacement.commit();
             console().println("backed up " + Writing.keys(keys));
-        } finally {
-            Files.deleteIfExists(part);
         }
     }
 

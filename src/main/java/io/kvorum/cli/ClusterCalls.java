@@ -6,6 +6,7 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
+import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
@@ -21,12 +22,18 @@ final class ClusterCalls implements Cluster {
     private final Session session;
     private final RawClient raw;
     private final KvClient client;
+    private QuorumLevel readQuorum;
     private Runnable whenPartial = () -> {};
 
     ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
         this.raw = RawClient.http(session.vertx(), options);
         this.client = KvClient.http(session.vertx(), options);
+    }
+
+    /** So many replicas of each key must answer for a page; null leaves it to the node. */
+    void readWith(QuorumLevel r) {
+        readQuorum = r;
     }
 
     /** Runs at the first page that rights have narrowed. That may be any page: accounts change, and differ between nodes. */
@@ -36,7 +43,7 @@ final class ClusterCalls implements Cluster {
 
     @Override
     public Supplier<String> page(String prefix, String after) {
-        Future<RawClient.Page> coming = raw.page(prefix, after, PAGE_KEYS);
+        Future<RawClient.Page> coming = raw.page(prefix, after, PAGE_KEYS, readQuorum);
         return () -> {
             RawClient.Page page = session.await(coming);
             if (page.partial()) {

@@ -6,6 +6,7 @@ import io.kvorum.cli.transfer.ReplacingSink;
 import io.kvorum.cli.transfer.ResumePoint;
 import io.kvorum.cli.transfer.Sink;
 import io.kvorum.json.Utf8;
+import io.kvorum.runtime.OwnerOnly;
 import io.vertx.core.Future;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -17,13 +18,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
         description = "Write keys and their values to a file, one JSON object a line. kvorum import takes it.",
+        exitCodeList = {
+            "0:all keys that the account may read were written",
+            "1:refused by the node, or the file could not be written or resumed",
+            ExitStatusHelp.USAGE,
+            "4:the cluster has no lists yet: it is being upgraded",
+            "5:no node or too few replicas answered; --resume goes on"
+        },
         footer = {
+            "%nA new file is readable by its owner alone; one that is replaced keeps its mode.",
             "%nExamples:",
             "  kvorum export keys.ndjson",
             "  kvorum export --prefix user: | jq -r .key",
@@ -44,6 +54,9 @@ final class ExportCommand extends ClientCommand {
     @Option(names = "--resume", description = "Go on with a FILE whose export was interrupted.")
     private boolean resume;
 
+    @Mixin
+    private ReadQuorumOption r;
+
     ExportCommand(Console console) {
         super(console);
     }
@@ -54,13 +67,15 @@ final class ExportCommand extends ClientCommand {
         if (resume && !toFile) {
             throw usage("--resume needs the FILE that was begun");
         }
-        askOften(cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
-            if (toFile) {
-                toFile(cluster);
-            } else {
-                export(cluster, null, lines(console().out()));
-            }
-        }));
+        askOften(r.applied(
+                this::quorum,
+                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                    if (toFile) {
+                        toFile(cluster);
+                    } else {
+                        export(cluster, null, lines(console().out()));
+                    }
+                })));
     }
 
     private void toFile(ClusterCalls cluster) throws IOException {
@@ -70,8 +85,8 @@ final class ExportCommand extends ClientCommand {
             throw usage(file + " holds keys that do not begin with \"" + prefix
                     + "\": name the prefix that it was begun with");
         }
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            Sink lines = lines(Channels.newOutputStream(channel));
+        try (FileChannel channel = OwnerOnly.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            Sink lines = lines(Terminal.guarded(Channels.newOutputStream(channel), path));
             // Pipes and devices have no length.
             Sink sink = Files.isRegularFile(path) ? new ReplacingSink(channel, begin.length(), lines) : lines;
             long keys = export(cluster, begin.lastKey(), sink);
@@ -83,8 +98,9 @@ final class ExportCommand extends ClientCommand {
     }
 
     /** No error, for such keys may have been written since the export began. */
-    private void warnOfEarlierKeys(ClusterCalls cluster, String first) {
-        if (cluster.firstKey(prefix).entries().stream().anyMatch(entry -> Utf8.compare(entry.key(), first) < 0)) {
+    private void warnOfEarlierKeys(ClusterCalls cluster, String first) throws IOException {
+        String firstNow = ExportRun.firstKey(cluster, prefix);
+        if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
                     .tell("warning: " + file + " lacks keys that come before its first. If it was begun with another"
                             + " --prefix, export again without --resume");

@@ -2,7 +2,9 @@ package io.kvorum.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.runtime.OwnerOnly;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,32 +14,59 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Replaces a small file, atomically and durably, one process at a time. As in Git, the next version is written as {@code NAME.lock},
- * which only one can create. So no file stays behind that the next user could not open after a {@code sudo}.
+ * Replaces a file, atomically and durably. Its next version is written beside it, for the owner alone, and then takes its name. A file
+ * that was there keeps its owner, group, mode and symbolic links.
  */
 final class FileReplacement implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int MOST_LINKS = 40;
+    private static final Set<PosixFilePermission> OF_GROUP =
+            Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.GROUP_WRITE, PosixFilePermission.GROUP_EXECUTE);
 
     private final Path file;
     private final Path next;
     private final FileChannel channel;
+    /** Whether it fails where the owner cannot be kept or the directory cannot be synced. */
+    private final boolean isStrict;
+
     private boolean isReplaced;
 
-    /** Waits until nobody else replaces the file. Read it after this. */
-    FileReplacement(Path named, Duration patience) throws IOException {
-        this.file = behindLinks(named.toAbsolutePath());
-        this.next = file.resolveSibling(file.getFileName() + ".lock");
-        this.channel = create(patience);
+    private FileReplacement(Path file, Path next, FileChannel channel, boolean isStrict) {
+        this.file = file;
+        this.next = next;
+        this.channel = channel;
+        this.isStrict = isStrict;
+    }
+
+    /**
+     * Waits until nobody else replaces the file. Read it after this. As in Git, the next version is written as {@code NAME.lock}, which
+     * only one can create. So no file stays behind that the next user could not open after a {@code sudo}.
+     */
+    static FileReplacement locked(Path named, Duration patience) throws IOException {
+        Path file = behindLinks(named.toAbsolutePath());
+        Path next = file.resolveSibling(file.getFileName() + ".lock");
+        return new FileReplacement(file, next, lock(next, patience), true);
+    }
+
+    /**
+     * For a backup, which must not fail because the one before was killed or was made by another user. The next version is written as
+     * {@code NAME.part}.
+     */
+    static FileReplacement unlocked(Path named) throws IOException {
+        Path file = behindLinks(named.toAbsolutePath());
+        Path next = file.resolveSibling(file.getFileName() + ".part");
+        // One that was left behind may have any mode, or be a link.
+        Files.deleteIfExists(next);
+        return new FileReplacement(file, next, create(next), false);
     }
 
     /** Also where the file is yet to be made. */
@@ -55,19 +84,14 @@ final class FileReplacement implements AutoCloseable {
         return path;
     }
 
-    private boolean isPosix() {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
+    private static FileChannel create(Path next) throws IOException {
+        return OwnerOnly.open(next, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     }
 
-    private FileChannel create(Duration patience) throws IOException {
-        FileAttribute<?>[] mode = isPosix()
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
+    private static FileChannel lock(Path next, Duration patience) throws IOException {
         for (long pauses = patience.dividedBy(PAUSE); ; pauses--) {
             try {
-                return FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode);
+                return create(next);
             } catch (FileAlreadyExistsException taken) {
                 if (pauses == 0) {
                     throw new IOException(
@@ -78,19 +102,38 @@ final class FileReplacement implements AutoCloseable {
         }
     }
 
-    /** A file that was there keeps its owner, group and mode. A new one is for its owner only. */
+    /** Takes the next version, without a buffer. */
+    OutputStream stream() {
+        return Channels.newOutputStream(channel);
+    }
+
     void commit(String text) throws IOException {
-        Channels.newOutputStream(channel).write(text.getBytes(UTF_8));
-        if (isPosix() && Files.exists(file)) {
+        stream().write(text.getBytes(UTF_8));
+        commit();
+    }
+
+    /** What was written becomes the file. */
+    void commit() throws IOException {
+        boolean isPosix = OwnerOnly.hasModes(file);
+        if (isPosix && Files.exists(file)) {
             keep(Files.readAttributes(file, PosixFileAttributes.class));
         }
         channel.force(true);
         channel.close();
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         isReplaced = true;
-        if (isPosix()) {
-            try (FileChannel directory = FileChannel.open(file.getParent())) {
-                directory.force(true);
+        if (isPosix) {
+            syncDirectory();
+        }
+    }
+
+    private void syncDirectory() throws IOException {
+        try (FileChannel directory = FileChannel.open(file.getParent())) {
+            directory.force(true);
+        } catch (IOException e) {
+            // Backups go to network shares and drop folders, whose directories cannot be synced or read.
+            if (isStrict) {
+                throw e;
             }
         }
     }
@@ -98,16 +141,26 @@ final class FileReplacement implements AutoCloseable {
     private void keep(PosixFileAttributes old) throws IOException {
         PosixFileAttributeView view =
                 Files.getFileAttributeView(next, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        Set<PosixFilePermission> mode = new HashSet<>(old.permissions());
         try {
             view.setGroup(old.group());
             view.setOwner(old.owner());
         } catch (FileSystemException e) {
-            throw new IOException(
-                    "it would no longer belong to " + old.owner().getName() + ":"
-                            + old.group().getName() + "; run the command with sudo",
-                    e);
+            if (isStrict) {
+                throw new IOException(
+                        "it would no longer belong to " + old.owner().getName() + ":"
+                                + old.group().getName() + "; run the command with sudo",
+                        e);
+            }
+            if (!view.readAttributes().group().equals(old.group())) {
+                // These rights were given to another group.
+                mode.removeAll(OF_GROUP);
+            }
         }
-        view.setPermissions(old.permissions());
+        // Some file systems have one mode for all files, and refuse every chmod.
+        if (!view.readAttributes().permissions().equals(mode)) {
+            view.setPermissions(mode);
+        }
     }
 
     @Override

@@ -1,27 +1,40 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.transfer.FileFormat;
 import io.kvorum.cli.transfer.Formats;
+import io.kvorum.cli.transfer.ImportOptions;
+import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.Items;
 import java.nio.charset.Charset;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
         description = "Write the keys of a file. To repeat it does no harm.",
+        exitCodeList = {
+            "0:all keys were written, but those whose values had ended",
+            "1:the file cannot be read, or can be read in two ways; or, with the code not_taken, some entries were"
+                    + " refused and the others written",
+            ExitStatusHelp.USAGE,
+            "5:the cluster took no more writes; some may have arrived. Run it again"
+        },
         footer = {
-            "%nFiles, told apart by what they hold, also compressed by gzip:",
-            "  lines of JSON   {\"key\": \"hello\", \"value\": \"world\"}",
-            "  a JSON object   {\"hello\": \"world\", \"answer\": 42}",
-            "  a JSON array    of objects with key and value",
-            "  CSV             with a header that names the columns key and value",
-            "  etcd            what etcdctl get --prefix \"\" -w json prints",
+            "%nFormats, told apart by what the file holds, also compressed by gzip:",
+            "  records  {\"key\": \"hello\", \"value\": \"world\"}, one a line or in an array",
+            "  object   {\"hello\": \"world\", \"answer\": 42}",
+            "  list     the output of list --values -o json",
+            "  csv      a table with a header that names the columns key and value",
+            "  etcd     the output of etcdctl get --prefix \"\" -w json",
+            "  consul   the output of consul kv export",
             "%nExamples:",
             "  kvorum import keys.ndjson",
             "  kvorum import prices.csv --key-column article --value-column price",
             "  kvorum import old.csv --encoding windows-1252",
-            "  etcdctl get --prefix \"\" -w json | kvorum import -"
+            "  etcdctl get --prefix \"\" -w json | kvorum import -",
+            "  consul kv export | kvorum import -"
         })
 final class ImportCommand extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "What to read; - reads standard input.")
@@ -33,14 +46,20 @@ final class ImportCommand extends ClientCommand {
             description = "How the file's text is encoded, if it is neither UTF-8 nor UTF-16.")
     private Charset encoding;
 
-    @Option(names = "--key-column", paramLabel = "NAME", description = "The column of the keys in a CSV (default key).")
-    private String keyColumn;
-
     @Option(
-            names = "--value-column",
-            paramLabel = "NAME",
-            description = "The column of the values in a CSV (default value).")
-    private String valueColumn;
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "What the file holds, where it can be read in two ways: ${COMPLETION-CANDIDATES}.")
+    private FileFormat format;
+
+    @Mixin
+    private CsvFlags csv;
+
+    @Option(names = "--partial", description = "Take a list or etcd output that was cut by --limit.")
+    private boolean partial;
+
+    @Option(names = "--empty-values", description = "Take etcd output that has no values, and store empty ones.")
+    private boolean emptyValues;
 
     ImportCommand(Console console) {
         super(console);
@@ -48,12 +67,13 @@ final class ImportCommand extends ClientCommand {
 
     @Override
     void execute() {
+        ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues);
         askOften(cluster -> FileFailures.named("Reading", Input.name(file), () -> {
             try (Input input = Input.open(file, console());
-                    Items items = Formats.open(input.stream(), encoding, keyColumn, valueColumn)) {
-                long keys =
+                    Items items = Formats.open(input.stream(), options)) {
+                ImportRun run =
                         Writing.write(cluster, console(), input, items, false, "The same command again does no harm");
-                console().println("imported " + Writing.keys(keys));
+                console().println("imported " + Writing.outcome(run));
             }
         }));
     }

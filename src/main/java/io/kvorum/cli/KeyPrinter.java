@@ -1,11 +1,14 @@
 package io.kvorum.cli;
 
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.SiblingView;
 import io.kvorum.json.Utf8;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Value;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,9 +103,23 @@ interface KeyPrinter {
             List<String> lines = new ArrayList<>();
             for (KeyEntry entry : entries) {
                 lines.add(last == null ? "{\"keys\":[" : last + ",");
-                last = entry.answer().encode();
+                last = encoded(entry);
             }
             return lines;
+        }
+
+        /** Documents as they were stored, for {@code import} takes this list: a number that was parsed may have lost digits. */
+        private static String encoded(KeyEntry entry) {
+            JsonObject answer = entry.answer();
+            JsonArray siblings = answer.getJsonArray("siblings", JsonArray.of(answer));
+            for (int i = 0; i < entry.siblings().size(); i++) {
+                Value value = entry.siblings().get(i).value();
+                if (value != null && value.isJson()) {
+                    String oneLine = value.asText().replace('\n', ' ').replace('\r', ' ');
+                    siblings.getJsonObject(i).put("value", new RawValue(oneLine));
+                }
+            }
+            return answer.encode();
         }
 
         @Override

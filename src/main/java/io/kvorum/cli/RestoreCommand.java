@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.client.KeyPage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
@@ -12,9 +13,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = "Write the keys of a backup into a running cluster that has none.",
+        exitCodeList = {
+            "0:all keys were written, but those whose values had ended",
+            "1:the backup is damaged or cannot be read, or some keys were refused",
+            ExitStatusHelp.USAGE,
+            "4:the cluster has keys and --overwrite was not given, or it has no lists yet",
+            "5:the cluster took no more writes; some may have arrived. Run it again with --overwrite"
+        },
         footer = {
-            "%nA file is read to its end before anything is written, and refused if it is not as kvorum backup wrote it.",
-            "From standard input each line is checked before it is written.",
+            "%nA file is read to its end before anything is written, and refused if it is not",
+            "as kvorum backup wrote it. From standard input each line is checked before it",
+            "is written. Values that have ended are skipped.",
             "%nExamples:",
             "  kvorum restore monday.backup",
             "  kvorum restore monday.backup.gz --overwrite",
@@ -72,14 +81,14 @@ final class RestoreCommand extends ClientCommand {
 
     private void restore(ClusterCalls cluster) throws IOException {
         try (Input input = Input.open(file, console())) {
-            long keys = Writing.write(
+            ImportRun run = Writing.write(
                     cluster,
                     console(),
                     input,
                     new BackupReader(input.stream()),
                     true,
                     "The rest is not restored; --overwrite goes on from the beginning");
-            console().println("restored " + Writing.keys(keys) + ", all of the backup");
+            console().println("restored " + Writing.outcome(run) + (run.ended() == 0 ? ", all of the backup" : ""));
         }
     }
 }

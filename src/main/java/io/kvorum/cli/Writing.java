@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.Items;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.SystemClock;
 import java.io.IOException;
 
 /** What import and restore have in common: keys from a file into a cluster, and what became of them. */
@@ -14,26 +15,33 @@ final class Writing {
         return count == 1 ? "1 key" : count + " keys";
     }
 
+    /** How many keys were written, and how many skipped. */
+    static String outcome(ImportRun run) {
+        return keys(run.keys()) + (run.ended() == 0 ? "" : ", and skipped " + run.ended() + " that had ended");
+    }
+
     /**
      * Writes all keys.
      *
      * @param overwrite whether siblings go that stand in the cluster
      * @param goOn what to do when it ends too early, a sentence
-     * @return how many were written
+     * @return the run, which has counted them
      */
-    static long write(ClusterCalls cluster, Console console, Input input, Items items, boolean overwrite, String goOn)
+    static ImportRun write(
+            ClusterCalls cluster, Console console, Input input, Items items, boolean overwrite, String goOn)
             throws IOException {
         try (Progress progress = new Progress(console, keys -> input.part(), goOn)) {
-            ImportRun run = new ImportRun(cluster, progress, overwrite);
+            ImportRun run = new ImportRun(cluster, progress, new SystemClock(), overwrite);
             run.run(items);
             progress.done();
+            items.warnings().forEach(progress::warn);
             if (run.refused() > 0) {
                 throw new CliException(
                         Exit.ERROR,
                         "not_taken",
-                        "Written: " + keys(run.keys()) + "; not taken, as told above: " + run.refused());
+                        "Written: " + outcome(run) + "; not taken, as told above: " + run.refused());
             }
-            return run.keys();
+            return run;
         }
     }
 }

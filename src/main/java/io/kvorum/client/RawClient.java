@@ -97,9 +97,21 @@ public final class RawClient {
 
     /** As {@link #list}, and tells whether rights have narrowed it. */
     public Future<Page> page(String prefix, String after, int limit) {
+        return page(prefix, after, limit, null);
+    }
+
+    /**
+     * As {@link #page(String, String, int)}, with a quorum of its own.
+     *
+     * @param r how many replicas of each key must answer; null for the node's default
+     */
+    public Future<Page> page(String prefix, String after, int limit, QuorumLevel r) {
         return Requests.guarded(() -> {
             Map<String, String> query = new LinkedHashMap<>();
             query.put("values", "true");
+            if (r != null) {
+                query.put("r", r.text());
+            }
             query.put("limit", Integer.toString(limit));
             query.put("prefix", Keys.encodeAny(prefix));
             if (after != null) {

@@ -153,6 +153,18 @@ class CliJarIT {
     }
 
     @Test
+    void a_terminal_gets_control_characters_as_text_and_a_pipe_gets_them_as_they_are() throws Exception {
+        assumeTrue(shell(Map.of(), "script -qec true /dev/null < /dev/null").exit() == 0, "script makes a terminal");
+        node.store("a", "\u001b[2J\u009b");
+        Ended shown = shell(Map.of(), "script -qec 'kvorum get a; kvorum export /dev/tty' /dev/null < /dev/null");
+        assertThat(shown.out())
+                .startsWith("\\u001b[2J\\u009b\r\n")
+                .contains("[2J\\u009b\"", "exported 1 key")
+                .doesNotContain("\u001b", "\u009b");
+        assertThat(shell(Map.of(), "kvorum get a -o raw | cat").out()).isEqualTo("\u001b[2J\u009b");
+    }
+
+    @Test
     void an_import_that_is_interrupted_says_how_far_it_came() throws Exception {
         Path err = directory.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(Java.shortLived(

@@ -176,8 +176,8 @@ class TokenCommandTest extends CliTest {
 
     @Test
     void who_waits_in_vain_hears_what_to_remove() throws IOException {
-        try (FileReplacement first = new FileReplacement(file(), Duration.ZERO)) {
-            assertThatThrownBy(() -> new FileReplacement(file(), Duration.ofMillis(20)))
+        try (FileReplacement first = FileReplacement.locked(file(), Duration.ZERO)) {
+            assertThatThrownBy(() -> FileReplacement.locked(file(), Duration.ofMillis(20)))
                     .hasMessageEndingWith("remove " + file() + ".lock");
             first.commit("first");
         }

@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest.Outcome;
+import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
@@ -20,17 +21,21 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports, imports, backups and restores of three real nodes. */
@@ -133,6 +138,13 @@ class TransferCommandsTest {
         kvorum("import", second.toString()).succeeded();
         assertThat(exported()).as("imported again").isEqualTo(parsed(ODD));
 
+        Path list = file(
+                "list", kvorum("list", "--values", "-o", "json").succeeded().out());
+        kvorum("delete", "--all", "--yes").succeeded();
+        kvorum("import", list.toString()).succeeded();
+        assertThat(exported()).as("imported from a list").isEqualTo(parsed(ODD));
+        assertThat(kvorum("export").out()).contains("{\"z\":1.10,");
+
         deleteAll();
         assertThat(kvorum("restore", backup.toString()).succeeded().out())
                 .isEqualTo("restored 9 keys, all of the backup\n");
@@ -231,6 +243,73 @@ class TransferCommandsTest {
     }
 
     @Test
+    void what_has_ended_in_a_file_does_not_delete_what_the_key_holds_today() throws IOException {
+        nodes.start(3);
+        kvorum("put", "lock:nightly", "today").succeeded();
+        String ended = "{\"key\":\"lock:nightly\",\"value\":\"yesterday\",\"expires\":\"2020-01-01T00:00:00.000Z\"}";
+        Path backup = directory.resolve("backup");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            BackupWriter writer = new BackupWriter(out, "2019-12-31T23:59:50Z");
+            writer.entry(ended);
+            writer.end();
+        }
+        assertThat(kvorum("restore", backup.toString(), "--overwrite")
+                        .succeeded()
+                        .out())
+                .isEqualTo("restored 0 keys, and skipped 1 that had ended\n");
+        Path table = file("table", "id,until,value,TTL\nlock:nightly,2020-01-01T00:00:00Z,x,1\nb,, 2,1\n");
+        String[] flags = {"--key-column=id", "--expires-column=until", "--ignore-column=TTL", "--spaces=trim"};
+        assertThat(kvorum("import", table.toString(), flags[0], flags[1], flags[2], flags[3])
+                        .succeeded()
+                        .out())
+                .isEqualTo("imported 1 key, and skipped 1 that had ended\n");
+        assertThat(exported())
+                .isEqualTo(parsed("{\"key\":\"b\",\"value\":\"2\"}\n{\"key\":\"lock:nightly\",\"value\":\"today\"}"));
+    }
+
+    @Test
+    void the_last_node_that_lives_gives_a_backup_and_an_export() throws IOException {
+        nodes.with("quorum.n=3", "quorum.w=3", "quorum.r=2").start(3);
+        kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
+        nodes.stop("node1");
+        nodes.stop("node2");
+        assertThat(kvorum("backup", directory.resolve("backup").toString(), "--r", "one")
+                        .succeeded()
+                        .out())
+                .isEqualTo("backed up 20 keys\n");
+        assertThat(exported("--r", "one")).isEqualTo(parsed(lines(0, 20)));
+        assertThat(kvorum("export", file("part", lines(0, 5)).toString(), "--resume", "--r", "1")
+                        .succeeded()
+                        .out())
+                .isEqualTo("exported 15 keys\n");
+        kvorum("backup", "--r", "few").failed(2, "usage");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void new_files_are_for_their_owner_alone_and_replaced_ones_keep_their_mode() throws IOException {
+        nodes.start(3);
+        kvorum("put", "a", "secret").succeeded();
+        for (String command : List.of("backup", "export")) {
+            Path file = directory.resolve(command);
+            kvorum(command, file.toString()).succeeded();
+            assertThat(mode(file)).as(command).isEqualTo("rw-------");
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+            kvorum(command, file.toString()).succeeded();
+            assertThat(mode(file)).as(command).isEqualTo("rw-r-----");
+        }
+        nodes.stop("node1");
+        try (Stream<Path> stored = Files.walk(directory.resolve("data/node1"))) {
+            assertThat(stored).hasSizeGreaterThan(2).allSatisfy(path -> assertThat(mode(path))
+                    .endsWith("------"));
+        }
+    }
+
+    private static String mode(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
     void siblings_survive_a_backup() throws IOException {
         nodes.with("conflicts=siblings").start(3);
         kvorum("put", "cart", "apple").succeeded();
@@ -299,8 +378,9 @@ class TransferCommandsTest {
         assertThat(outcome.exit()).isEqualTo(1);
         assertThat(outcome.err().lines())
                 .hasSize(3)
-                .anyMatch(line -> line.equals("kvorum: line 2: it has neither \"value\" nor \"valueBase64\""))
-                .anyMatch(line -> line.startsWith("kvorum: line 3: ") && line.endsWith("(invalid_key)"))
+                .anyMatch(
+                        line -> line.equals("kvorum: line 2: key \"b\": it has neither \"value\" nor \"valueBase64\""))
+                .anyMatch(line -> line.startsWith("kvorum: line 3: key \"xxx") && line.endsWith("(invalid_key)"))
                 .last()
                 .isEqualTo("kvorum: Written: 1 key; not taken, as told above: 2 (not_taken)");
         assertThat(exported()).isEqualTo(parsed("{\"key\":\"a\",\"value\":\"1\"}"));

@@ -4,7 +4,11 @@ import de.siegmar.fastcsv.reader.CloseableIterator;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import de.siegmar.fastcsv.reader.FieldModifier;
+import io.kvorum.cli.transfer.CsvOptions.Column;
+import io.kvorum.cli.transfer.CsvOptions.Spaces;
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.json.Utf8;
 import java.io.IOException;
@@ -12,15 +16,15 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
- * A table as a spreadsheet saves it. The first row that names the columns is its header, whatever stands above, and tells by what
- * the cells are separated.
+ * A table as a spreadsheet saves it or a person types it. The first row that names the columns is its header, whatever stands above,
+ * and tells by what the cells are separated.
  *
  * <p>Cells are read as Latin-1, which takes every byte for a character, and decoded one by one: so a cell that is not UTF-8 costs
  * its own row only.
@@ -29,26 +33,37 @@ final class CsvItems implements Items {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int LONGEST_PREAMBLE = 20;
     private static final int MOST_CHARS = 64 << 20;
-    /** Beside key and value; each is a member of a write. */
-    private static final List<String> OPTIONAL = List.of("valueBase64", "contentType", "expires", "ttl");
 
     private final CsvReader<CsvRecord> reader;
     private final CloseableIterator<CsvRecord> rows;
-    private final Header header;
+    private final Layout layout;
+    /** Which cells of the row that was read last stood in quotes. */
+    private final BitSet quoted = new BitSet();
+
     private long line;
     private boolean broken;
 
-    /** @param columns by the name of what a write says */
-    private record Header(char separator, long line, int cells, Map<String, Integer> columns) {}
+    /**
+     * What the header and the flags say of all rows.
+     *
+     * @param line of the header
+     * @param spaces null when neither says it: then a cell whose spaces are in doubt is refused
+     */
+    private record Layout(char separator, long line, int cells, Map<Column, Integer> columns, Spaces spaces) {}
 
-    /** How the columns of keys and values are called. */
-    record Names(String key, String value) {
-        static final Names USUAL = new Names("key", "value");
-    }
-
-    private CsvItems(InputStream in, Header header) {
-        this.header = header;
-        this.reader = reader(header.separator).ofCsvRecord(new InputStreamReader(in, StandardCharsets.ISO_8859_1));
+    private CsvItems(InputStream in, Layout layout) {
+        this.layout = layout;
+        FieldModifier noteQuotes = new FieldModifier() {
+            @Override
+            public String modify(long rowLine, int place, boolean isQuoted, String cell) {
+                quoted.set(place, isQuoted);
+                return cell;
+            }
+        };
+        this.reader = reader(layout.separator)
+                .build(
+                        CsvRecordHandler.of(handler -> handler.fieldModifier(noteQuotes)),
+                        new InputStreamReader(in, StandardCharsets.ISO_8859_1));
         this.rows = reader.iterator();
     }
 
@@ -67,54 +82,45 @@ final class CsvItems implements Items {
      *
      * @param head how it begins, in Latin-1
      * @return null when no row at the beginning names both columns
+     * @throws IOException when the header can be read in two ways
      */
-    static CsvItems openOrNull(InputStream in, String head, Names names) {
+    static CsvItems openOrNull(InputStream in, String head, CsvOptions options) throws IOException {
         for (char separator : SEPARATORS) {
-            Header header = header(head, separator, names);
-            if (header != null) {
-                return new CsvItems(in, header);
+            Layout layout = layout(head, separator, options);
+            if (layout != null) {
+                return new CsvItems(in, layout);
             }
         }
         return null;
     }
 
-    private static Header header(String head, char separator, Names names) {
+    private static Layout layout(String head, char separator, CsvOptions options) throws IOException {
         int rows = 0;
         try (CsvReader<CsvRecord> reader =
                 reader(separator).allowUnclosedQuote(true).ofCsvRecord(new StringReader(head))) {
             for (CsvRecord row : reader) {
-                Map<String, Integer> columns = columns(row, names);
-                if (columns.containsKey("key")
-                        && (columns.containsKey("value") || columns.containsKey("valueBase64"))) {
-                    return new Header(separator, row.getStartingLineNumber(), row.getFieldCount(), columns);
+                List<String> cells = row.getFields().stream()
+                        .map(cell -> Objects.requireNonNullElse(text(cell), "\uFFFD"))
+                        .toList();
+                CsvHeader header =
+                        new CsvHeader(cells.stream().map(String::strip).toList(), options);
+                if (header.namesKeyAndValue()) {
+                    Spaces spaces = options.spaces() == null && isSpaced(cells) ? Spaces.TRIM : options.spaces();
+                    return new Layout(separator, row.getStartingLineNumber(), cells.size(), header.columns(), spaces);
                 }
                 if (++rows == LONGEST_PREAMBLE) {
                     return null;
                 }
             }
             return null;
-        } catch (IOException | CsvParseException noTable) {
+        } catch (CsvParseException noTable) {
             return null;
         }
     }
 
-    private static Map<String, Integer> columns(CsvRecord row, Names names) {
-        Map<String, Integer> columns = new HashMap<>();
-        for (int i = 0; i < row.getFieldCount(); i++) {
-            String cell = text(row.getField(i));
-            String name = cell == null ? "" : cell.strip();
-            if (name.equalsIgnoreCase(names.key)) {
-                columns.putIfAbsent("key", i);
-            } else if (name.equalsIgnoreCase(names.value)) {
-                columns.putIfAbsent("value", i);
-            }
-            for (String optional : OPTIONAL) {
-                if (name.equalsIgnoreCase(optional)) {
-                    columns.putIfAbsent(optional, i);
-                }
-            }
-        }
-        return columns;
+    /** Who types a space after each separator of the header does so in the rows too. */
+    private static boolean isSpaced(List<String> header) {
+        return header.stream().skip(1).allMatch(cell -> cell.isEmpty() || cell.startsWith(" "));
     }
 
     /** Null when the cell is not UTF-8. */
@@ -132,7 +138,7 @@ final class CsvItems implements Items {
                 CsvRecord row = rows.next();
                 line = row.getStartingLineNumber();
                 boolean empty = row.getFields().stream().allMatch(String::isBlank);
-                if (line > header.line && !empty) {
+                if (line > layout.line && !empty) {
                     return item(row);
                 }
             } catch (CsvParseException e) {
@@ -145,30 +151,45 @@ final class CsvItems implements Items {
     }
 
     private Item item(CsvRecord row) {
-        Map<String, String> cells = new HashMap<>();
-        for (Map.Entry<String, Integer> column : header.columns.entrySet()) {
-            int at = column.getValue();
-            String cell = at < row.getFieldCount() ? text(row.getField(at)) : "";
-            if (cell == null) {
-                return new Item.Refused(line, TextSource.NOT_UTF_8);
-            }
-            cells.put(column.getKey(), cell);
-        }
-        List<String> more = row.getFields().subList(Math.min(header.cells, row.getFieldCount()), row.getFieldCount());
-        if (!more.stream().allMatch(String::isBlank)) {
-            return new Item.Refused(
-                    line,
-                    "it has " + row.getFieldCount() + " cells and the header " + header.cells
-                            + ": a value that holds a " + name(header.separator) + " must stand in quotes");
-        }
-        int last = header.columns.getOrDefault("value", header.columns.getOrDefault("valueBase64", 0));
-        if (last >= row.getFieldCount()) {
-            return new Item.Refused(line, "it ends before the value");
-        }
+        String key = null;
         try {
-            return new Item.Entry(line, cells.get("key"), List.of(put(cells)));
+            key = cell(row, Column.KEY);
+            checkLength(row);
+            checkSpaces(Column.KEY, !key.equals(key.strip()));
+            return new Item.Entry(line, key, List.of(EntryForm.put(RawJson.string(key), members(row))));
         } catch (NotReadable e) {
-            return new Item.Refused(line, e.getMessage());
+            return new Item.Refused(line, key, e.getMessage());
+        }
+    }
+
+    /** Empty when the table or the row has no such cell. */
+    private String cell(CsvRecord row, Column column) throws NotReadable {
+        Integer place = layout.columns.get(column);
+        if (place == null || place >= row.getFieldCount()) {
+            return "";
+        }
+        String cell = text(row.getField(place));
+        if (cell == null) {
+            throw new NotReadable(TextSource.NOT_UTF_8);
+        }
+        return layout.spaces == Spaces.TRIM && !quoted.get(place) ? cell.strip() : cell;
+    }
+
+    private void checkLength(CsvRecord row) throws NotReadable {
+        if (!row.getFields().stream().skip(layout.cells).allMatch(String::isBlank)) {
+            throw new NotReadable("it has " + row.getFieldCount() + " cells and the header " + layout.cells
+                    + ": a value that holds a " + name(layout.separator) + " must stand in quotes");
+        }
+        Column value = layout.columns.containsKey(Column.VALUE) ? Column.VALUE : Column.VALUE_BASE64;
+        if (layout.columns.get(value) >= row.getFieldCount()) {
+            throw new NotReadable("it ends before the value");
+        }
+    }
+
+    private void checkSpaces(Column column, boolean hasSpaces) throws NotReadable {
+        if (hasSpaces && layout.spaces == null && !quoted.get(layout.columns.get(column))) {
+            throw new NotReadable("a space stands beside its " + column.member
+                    + ", without quotes: --spaces trim drops it, and --spaces keep stores it");
         }
     }
 
@@ -181,18 +202,26 @@ final class CsvItems implements Items {
         };
     }
 
-    private static String put(Map<String, String> cells) throws NotReadable {
+    /** All that the write says beside the key, each as JSON. */
+    private Map<String, String> members(CsvRecord row) throws NotReadable {
         Map<String, String> members = new LinkedHashMap<>();
-        if (cells.getOrDefault("valueBase64", "").isBlank()) {
-            members.put("value", RawJson.string(cells.getOrDefault("value", "")));
+        String value = cell(row, Column.VALUE);
+        String base64 = cell(row, Column.VALUE_BASE64).strip();
+        if (base64.isEmpty()) {
+            checkSpaces(Column.VALUE, !value.equals(value.stripLeading()));
+            members.put(Column.VALUE.member, RawJson.string(value));
+        } else if (value.isBlank()) {
+            members.put(Column.VALUE_BASE64.member, RawJson.string(base64));
+        } else {
+            throw new NotReadable("it has both a value and a valueBase64: --ignore-column leaves one of them out");
         }
-        for (String optional : OPTIONAL) {
-            String cell = cells.getOrDefault(optional, "").strip();
+        for (Column column : layout.columns.keySet()) {
+            String cell = column.isMetadata() ? cell(row, column).strip() : "";
             if (!cell.isEmpty()) {
-                members.put(optional, RawJson.string(cell));
+                members.put(column.member, RawJson.string(cell));
             }
         }
-        return EntryForm.put(RawJson.string(cells.get("key")), members);
+        return members;
     }
 
     @Override
@@ -201,8 +230,8 @@ final class CsvItems implements Items {
     }
 
     /** What a file needs that is taken for a table, for the one who has another. */
-    static String expected(Names names) {
-        return String.format(
-                Locale.ROOT, "a table whose header names the columns \"%s\" and \"%s\"", names.key, names.value);
+    static String expected(CsvOptions options) {
+        return "a table whose header names the columns \"" + options.heading(Column.KEY) + "\" and \""
+                + options.heading(Column.VALUE) + "\"";
     }
 }

@@ -1,7 +1,11 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.json.Utf8;
+import io.kvorum.version.ExpiryText;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,15 +62,18 @@ final class EntryForm {
     static Item read(long line, String json) {
         try {
             Map<String, String> members = RawJson.members(json);
-            String key = RawJson.text(members.get("key"));
-            if (key == null) {
-                throw new NotReadable(
-                        members.containsKey("key") ? "its \"key\" is no text" : "it has no member \"key\"");
-            }
-            return new Item.Entry(line, key, puts(members));
+            return new Item.Entry(line, key(members), puts(members));
         } catch (NotReadable e) {
-            return new Item.Refused(line, e.getMessage());
+            return new Item.Refused(line, RawJson.textOfMember(json, "key"), e.getMessage());
         }
+    }
+
+    static String key(Map<String, String> members) throws NotReadable {
+        String key = RawJson.text(members.get("key"));
+        if (key == null) {
+            throw new NotReadable(members.containsKey("key") ? "its \"key\" is no text" : "it has no member \"key\"");
+        }
+        return key;
     }
 
     private static List<String> puts(Map<String, String> members) throws NotReadable {
@@ -96,7 +103,8 @@ final class EntryForm {
     /** @param members all but the key, each as JSON */
     static String put(String key, Map<String, String> members) throws NotReadable {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
-            throw new NotReadable("it has neither \"value\" nor \"valueBase64\"");
+            String hint = members.containsKey("bytes") ? "; a list has them with --values" : "";
+            throw new NotReadable("it has neither \"value\" nor \"valueBase64\"" + hint);
         }
         String spelling = RawJson.text(members.get(SPELLING));
         // Somebody may have edited the value since.
@@ -110,9 +118,47 @@ final class EntryForm {
                     put.append(",\"").append(name).append("\":").append(json);
                 }
             } else if (!TOLD.contains(name) && !name.equals(SPELLING)) {
-                throw new NotReadable("it has the unknown member \"" + name + "\"");
+                throw unknown(name);
             }
         }
         return put.append('}').toString();
+    }
+
+    static NotReadable unknown(String member) {
+        return new NotReadable("it has the unknown member \"" + member + "\"");
+    }
+
+    /**
+     * The write of a value that another store has exported in base64: as text where it is UTF-8, else as bytes.
+     *
+     * @param value as JSON; absent or JSON's null for an empty one
+     */
+    static String putOfBase64(String key, String value) throws NotReadable {
+        String text = value == null || value.equals("null") ? "" : Utf8.decodeOrNull(decoded("value", value));
+        String stored = text != null ? ",\"value\":" + RawJson.string(text) : ",\"valueBase64\":" + value;
+        return "{\"key\":" + RawJson.string(key) + stored + "}";
+    }
+
+    /** The bytes that a member stands for, which is a JSON string in base64. */
+    static byte[] decoded(String member, String json) throws NotReadable {
+        String base64 = RawJson.text(json);
+        if (base64 == null) {
+            throw new NotReadable("its \"" + member + "\" is no text");
+        }
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw new NotReadable("its \"" + member + "\" is not base64");
+        }
+    }
+
+    /** Whether the value of this write has ended by then. Of an end that cannot be read the node says what is wrong. */
+    static boolean hasEnded(String put, long nowMillis) {
+        String expires = put.contains("\"expires\"") ? RawJson.textOfMember(put, "expires") : null;
+        try {
+            return expires != null && ExpiryText.moment("expires", expires).millis() <= nowMillis;
+        } catch (KvorumException e) {
+            return false;
+        }
     }
 }

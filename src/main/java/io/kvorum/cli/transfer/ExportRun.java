@@ -45,6 +45,12 @@ public final class ExportRun {
         return keys;
     }
 
+    /** The first key that begins with this prefix; null when there is none. */
+    public static String firstKey(Cluster cluster, String prefix) throws IOException {
+        List<String> lines = lines(members(cluster.page(prefix, null).get()));
+        return lines.isEmpty() ? null : RawJson.textOfMember(lines.get(0), "key");
+    }
+
     private static Map<String, String> members(String page) throws IOException {
         try {
             return RawJson.members(page);

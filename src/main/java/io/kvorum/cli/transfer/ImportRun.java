@@ -1,5 +1,6 @@
 package io.kvorum.cli.transfer;
 
+import io.kvorum.port.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,6 +11,8 @@ import java.util.function.Supplier;
 /**
  * Writes keys into a cluster, batch by batch: the next one is read while one is under way. Batches follow each other and none holds
  * a key twice, so that the last value of a file stays, also when a write is repeated.
+ *
+ * <p>A value that has ended is skipped. Written, it would act as a delete of what the key holds today.
  */
 public final class ImportRun {
     private static final int MOST_PUTS = 500;
@@ -17,6 +20,7 @@ public final class ImportRun {
 
     private final Cluster cluster;
     private final Report report;
+    private final Clock clock;
     private final boolean overwrite;
     private final Patience patience;
     private Item readAhead;
@@ -25,11 +29,13 @@ public final class ImportRun {
 
     private long keys;
     private long refused;
+    private long ended;
 
     /** @param overwrite whether siblings go that stand in the cluster; else a new value stands beside them */
-    public ImportRun(Cluster cluster, Report report, boolean overwrite) {
+    public ImportRun(Cluster cluster, Report report, Clock clock, boolean overwrite) {
         this.cluster = cluster;
         this.report = report;
+        this.clock = clock;
         this.overwrite = overwrite;
         this.patience = new Patience(cluster, report);
     }
@@ -42,6 +48,11 @@ public final class ImportRun {
     /** Parts of the file that were not taken. */
     public long refused() {
         return refused;
+    }
+
+    /** Keys that were skipped because their values had ended. */
+    public long ended() {
+        return ended;
     }
 
     /**
@@ -80,8 +91,13 @@ public final class ImportRun {
                 break;
             }
             if (item instanceof Item.Refused bad) {
-                refuse(bad.line(), bad.reason());
-            } else if (item instanceof Item.Entry entry) {
+                refuse(bad);
+            } else if (item instanceof Item.Entry whole) {
+                Item.Entry entry = withoutEnded(whole);
+                if (entry.puts().isEmpty()) {
+                    ended++;
+                    continue;
+                }
                 if (!names.add(entry.key())) {
                     readAhead = item;
                     break;
@@ -92,6 +108,14 @@ public final class ImportRun {
             }
         }
         return batch;
+    }
+
+    private Item.Entry withoutEnded(Item.Entry entry) {
+        long now = clock.wallMillis();
+        List<String> puts = entry.puts().stream()
+                .filter(put -> !EntryForm.hasEnded(put, now))
+                .toList();
+        return new Item.Entry(entry.line(), entry.key(), puts);
     }
 
     private Item next(Items items) {
@@ -108,9 +132,13 @@ public final class ImportRun {
         }
     }
 
-    private void refuse(long line, String reason) {
+    private void refuse(Item.Entry entry, String reason) {
+        refuse(new Item.Refused(entry.line(), entry.key(), reason));
+    }
+
+    private void refuse(Item.Refused item) {
         refused++;
-        report.refused(line, reason);
+        report.refused(item.line(), item.description());
     }
 
     /** Waits for the outcomes, and repeats what failed for the moment. */
@@ -162,15 +190,13 @@ public final class ImportRun {
                     .findFirst()
                     .orElse(null);
             if (failed != null) {
-                refuse(entry.line(), failed.detail() + " (" + failed.code() + ")");
+                refuse(entry, failed.detail() + " (" + failed.code() + ")");
                 continue;
             }
             keys++;
             PutOutcome last = own.get(own.size() - 1);
             if (own.size() > 1 && !last.siblings()) {
-                refuse(
-                        entry.line(),
-                        "its key had " + own.size() + " values side by side, and this cluster keeps only the last");
+                refuse(entry, "it had " + own.size() + " values side by side, and this cluster keeps only the last");
             }
             if (overwrite && last.siblings()) {
                 // The context covers the values that stood there, and those just written: these are written once more.

@@ -2,9 +2,13 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.json.Utf8;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /** A key on each line, as an export has them: what is wrong with one says nothing of the next. */
 final class LineItems implements Items {
+    /** So far the key is looked for in a line that cannot be read. */
+    private static final int SEARCHED_BYTES = 1 << 20;
+
     private final Lines lines;
 
     LineItems(Lines lines) {
@@ -19,16 +23,21 @@ final class LineItems implements Items {
                 return null;
             }
             if (lines.tooLong(line)) {
-                return new Item.Refused(lines.number(), "it is longer than any value can be");
+                return refused(line, "it is longer than any value can be");
             }
             String text = Utf8.decodeOrNull(line);
             if (text == null) {
-                return new Item.Refused(lines.number(), TextSource.NOT_UTF_8);
+                return refused(line, TextSource.NOT_UTF_8);
             }
             if (!text.isBlank()) {
                 return EntryForm.read(lines.number(), text);
             }
         }
+    }
+
+    private Item refused(byte[] line, String reason) {
+        String start = new String(line, 0, Math.min(line.length, SEARCHED_BYTES), StandardCharsets.UTF_8);
+        return new Item.Refused(lines.number(), RawJson.textOfMember(start, "key"), reason);
     }
 
     @Override

@@ -93,6 +93,23 @@ final class RawJson {
         }
     }
 
+    /** What a member of an object says; null when it is absent, is no string, or stands behind a mistake. */
+    static String textOfMember(String json, String name) {
+        try (JsonParser parser = FACTORY.createParser(json)) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                boolean isWanted = parser.currentName().equals(name);
+                if (parser.nextToken() == JsonToken.VALUE_STRING && isWanted) {
+                    return parser.getText();
+                }
+                parser.skipChildren();
+            }
+            return null;
+        } catch (IOException broken) {
+            return null;
+        }
+    }
+
     /** This text as a JSON string. */
     static String string(String text) {
         StringWriter written = new StringWriter(text.length() + 16);

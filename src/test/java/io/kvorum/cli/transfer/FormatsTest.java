@@ -7,12 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
+import io.kvorum.cli.transfer.CsvOptions.Column;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -27,26 +27,15 @@ class FormatsTest {
             List.of("{\"key\":\"a\",\"value\":\"1\"}", "{\"key\":\"b\",\"value\":\"zwölf, 🙂\"}");
 
     private static List<String> read(byte[] file) throws IOException {
-        return read(file, null, null, null);
-    }
-
-    /** The writes, and {@code line: reason} for what was not taken. */
-    private static List<String> read(byte[] file, Charset encoding, String key, String value) throws IOException {
-        List<String> found = new ArrayList<>();
-        try (Items items = Formats.open(new ByteArrayInputStream(file), encoding, key, value)) {
-            for (Item item = items.next(); item != null; item = items.next()) {
-                if (item instanceof Item.Entry entry) {
-                    found.addAll(entry.puts());
-                } else if (item instanceof Item.Refused refused) {
-                    found.add(refused.line() + ": " + refused.reason());
-                }
-            }
-        }
-        return found;
+        return Imports.read(file, Imports.NO_FLAGS);
     }
 
     private static List<String> read(String file) throws IOException {
         return read(file.getBytes(UTF_8));
+    }
+
+    private static List<String> read(String file, FileFormat format) throws IOException {
+        return Imports.read(file, new ImportOptions(null, format, CsvOptions.NONE, false, false));
     }
 
     @ParameterizedTest
@@ -65,7 +54,28 @@ class FormatsTest {
                 // etcdctl get --prefix "" -w json
                 "{\"header\":{\"cluster_id\":14841639068965178418,\"revision\":3},\"kvs\":["
                         + "{\"key\":\"YQ==\",\"create_revision\":2,\"mod_revision\":2,\"version\":1,\"value\":\"MQ==\"},"
-                        + "{\"key\":\"Yg==\",\"create_revision\":3,\"lease\":7587,\"value\":\"enfDtmxmLCDwn5mC\"}],\"count\":2}\n",
+                        + "{\"key\":\"Yg==\",\"create_revision\":3,\"version\":1,\"value\":\"enfDtmxmLCDwn5mC\"}],\"count\":2}\n",
+                // consul kv export
+                """
+                [
+                \t{
+                \t\t"key": "a",
+                \t\t"flags": 0,
+                \t\t"value": "MQ=="
+                \t},
+                \t{"key": "b", "flags": 0, "value": "enfDtmxmLCDwn5mC"}
+                ]
+                """,
+                // kvorum list --values -o json
+                """
+                {"keys":[
+                {"key":"a","timestamp":"1.0","bytes":1,"value":"1"},
+                {"key":"b","timestamp":"1.0","bytes":12,"value":"zwölf, 🙂"}
+                ]}
+                """,
+                // Tables that were typed.
+                "key, value\na, 1\nb, \"zwölf, 🙂\"\n",
+                "value     | key\n1         | a\nzwölf, 🙂 | b\n",
                 // Tables of spreadsheets.
                 "key,value\na,1\nb,\"zwölf, 🙂\"\n",
                 "Key;Value\r\na;1\r\nb;zwölf, 🙂\r\n;\r\n",
@@ -121,7 +131,66 @@ class FormatsTest {
                 .hasSize(3);
         String words = IntStream.range(0, 20).mapToObj("\"w%d\":0,"::formatted).collect(Collectors.joining());
         assertThat(read("{" + words + "\"key\":1,\"value\":2}")).hasSize(22);
-        assertThat(read("{\"a\":0,\"key\":\"k\",\"value\":2}")).containsExactly("1: it has the unknown member \"a\"");
+        assertThat(read("{\"keys\":[\"a\"],\"next\":\"b\"}")).hasSize(2);
+        assertThat(read("{\"key\":\"secret\",\"host\":\"db\"}")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"a\":0,\"key\":\"k\",\"value\":2}",
+                "{\"Key\":\"k\",\"Value\":2}",
+                "{\"key\":\"k\",\"val\":2}",
+                "{\"key\":\"k\"}",
+                "{\"key\":\"k\",\"flags\":0,\"value\":\"MQ==\"}",
+                "{\"keys\":[{\"key\":\"k\",\"value\":2}]}",
+                "{\"kvs\":[{\"key\":\"aw==\",\"value\":\"MQ==\"}]}",
+                "{\"header\":{\"cluster_id\":1},\"members\":[]}"
+            })
+    void an_object_that_can_be_read_in_two_ways_is_refused_until_the_format_is_named(String file) throws IOException {
+        assertThatThrownBy(() -> read(file)).hasMessageEndingWith(" or --format object decides");
+        assertThat(read(file, FileFormat.OBJECT)).isNotEmpty().allMatch(put -> put.startsWith("{\"key\":"));
+    }
+
+    @Test
+    void a_format_that_is_named_is_taken_or_refused_and_never_exchanged() throws IOException {
+        assertThat(read("{\"keys\":[{\"key\":\"a\",\"value\":\"1\"}]}", FileFormat.LIST))
+                .containsExactly(TWO.get(0));
+        assertThat(read("[{\"key\":\"a\",\"value\":\"MQ==\"}]", FileFormat.CONSUL))
+                .containsExactly(TWO.get(0));
+        assertThat(read("[draft]\nkey,value\na,1\n", FileFormat.CSV)).containsExactly(TWO.get(0));
+        assertThat(read("{\"a\":\"1\"}\n{\"b\":\"zwölf, 🙂\"}", FileFormat.OBJECT))
+                .isEqualTo(TWO);
+        assertThat(read("[{\"a\":1}]", FileFormat.OBJECT))
+                .singleElement()
+                .asString()
+                .contains("no JSON object");
+        assertThatThrownBy(() -> read("{\"a\":1}", FileFormat.ETCD)).hasMessageContaining("no member \"kvs\"");
+        assertThatThrownBy(() -> read("key,value\n", FileFormat.LIST)).hasMessageContaining("--format list");
+        assertThatThrownBy(() -> Imports.read("{\"id\":1}", Imports.columns(Map.of(Column.KEY, "id"))))
+                .hasMessageContaining("--format csv");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {65_512, 65_513, 70_000, 1_100_000})
+    void the_length_of_the_first_line_does_not_change_the_format(int length) throws IOException {
+        String value = "\"" + "x".repeat(length) + "\"";
+        assertThat(read("{\"value\":" + value + ",\"key\":\"long\"}\n" + TWO.get(0)))
+                .containsExactly("{\"key\":\"long\",\"value\":" + value + "}", TWO.get(0));
+        assertThat(read("{\"value\":" + value + ",\"key\":\"long\"}")).hasSize(1);
+        assertThat(read("{\"id\":1,\"text\":" + value + "}\n{\"id\":2}"))
+                .containsExactly("1: it has no member \"key\"", "2: it has no member \"key\"");
+    }
+
+    @Test
+    void a_first_line_whose_end_is_out_of_sight_is_not_misread_in_silence() throws IOException {
+        String value = "\"" + "x".repeat(17 << 20) + "\"";
+        assertThatThrownBy(() -> read("{\"value\":" + value + ",\"key\":\"long\"}\n"))
+                .hasMessageContaining("--format records");
+        assertThat(read("{\"id\":1" + " ".repeat(17 << 20) + "}\n{\"id\":2}"))
+                .last()
+                .asString()
+                .startsWith("2: a second object follows");
     }
 
     @Test
@@ -159,36 +228,43 @@ class FormatsTest {
         file.writeBytes("{\"key\":\"z\",\"value\":2".getBytes(UTF_8));
         List<String> found = read(file.toByteArray());
         assertThat(found).hasSize(11);
-        assertThat(found.get(0)).startsWith("1: it is not valid JSON at column 20");
+        assertThat(found.get(0)).startsWith("1: key \"a\": it is not valid JSON at column 20");
         assertThat(found.get(1)).isEqualTo("{\"key\":\"b\",\"value\":1}");
-        assertThat(found.get(2)).startsWith("4: it is not UTF-8").contains("--encoding");
+        assertThat(found.get(2))
+                .startsWith("4: key \"\uFFFD\": it is not UTF-8")
+                .contains("--encoding");
         assertThat(found.subList(3, 10))
                 .containsExactly(
                         "5: it is no JSON object",
                         "6: its \"key\" is no text",
                         "7: it has no member \"key\"",
-                        "8: it has neither \"value\" nor \"valueBase64\"",
-                        "9: it has the unknown member \"tll\"",
-                        "10: it has \"key\" twice",
+                        "8: key \"c\": it has neither \"value\" nor \"valueBase64\"",
+                        "9: key \"d\": it has the unknown member \"tll\"",
+                        "10: key \"d\": it has \"key\" twice",
                         "11: something stands after the JSON object");
-        assertThat(found.get(10)).startsWith("12: it is not valid JSON");
+        assertThat(found.get(10)).startsWith("12: key \"z\": it is not valid JSON");
     }
 
     @Test
     void a_single_line_that_is_broken_is_not_taken_for_an_object_of_keys() throws IOException {
         assertThat(read("{\"key\":\"n\",\"value\":NaN}"))
-                .containsExactly("1: it is not valid JSON at column 23: Non-standard token 'NaN'");
-        assertThat(read("{\"key\":\"n\",\"val")).hasSize(1).first().asString().startsWith("1: it is not valid JSON");
-        assertThat(read("{\"key\":\"n\"}")).containsExactly("{\"key\":\"key\",\"value\":\"n\"}");
+                .containsExactly("1: key \"n\": it is not valid JSON at column 23: Non-standard token 'NaN'");
+        assertThat(read("{\"key\":\"n\",\"val"))
+                .hasSize(1)
+                .first()
+                .asString()
+                .startsWith("1: key \"n\": it is not valid JSON");
     }
 
     @Test
     void records_of_another_kind_are_not_taken_for_keys() throws IOException {
         assertThat(read("{\"id\":1,\"name\":\"x\"}\n{\"id\":2,\"name\":\"y\"}\n"))
                 .containsExactly("1: it has no member \"key\"", "2: it has no member \"key\"");
-        assertThat(read("[{\"key\":\"a\",\"flags\":0,\"value\":\"YmFy\"}, 7, [8]]"))
+        assertThat(read("[{\"key\":\"a\",\"id\":0,\"value\":\"YmFy\"}, 7, [8]]"))
                 .containsExactly(
-                        "1: it has the unknown member \"flags\"", "1: it is no JSON object", "1: it is no JSON object");
+                        "1: key \"a\": it has the unknown member \"id\"",
+                        "1: it is no JSON object",
+                        "1: it is no JSON object");
     }
 
     @Test
@@ -203,8 +279,8 @@ class FormatsTest {
     void a_row_that_does_not_fit_its_header_is_named() throws IOException {
         assertThat(read("key,value\na,1,5\nb\nc,3\n"))
                 .containsExactly(
-                        "2: it has 3 cells and the header 2: a value that holds a comma must stand in quotes",
-                        "3: it ends before the value",
+                        "2: key \"a\": it has 3 cells and the header 2: a value that holds a comma must stand in quotes",
+                        "3: key \"b\": it ends before the value",
                         "{\"key\":\"c\",\"value\":\"3\"}");
         List<String> open = read("key,value\na,1\nb,\"2\nc,3\n");
         assertThat(open).hasSize(2);
@@ -218,15 +294,17 @@ class FormatsTest {
                 .hasSize(2)
                 .last()
                 .asString()
-                .startsWith("3: it is not UTF-8")
+                .startsWith("3: key \"b\": it is not UTF-8")
                 .contains("windows-1252");
-        assertThat(read(file, Charset.forName("windows-1252"), null, null))
+        assertThat(Imports.read(
+                        file, new ImportOptions(Charset.forName("windows-1252"), null, CsvOptions.NONE, false, false)))
                 .containsExactly("{\"key\":\"a\",\"value\":\"1\"}", "{\"key\":\"b\",\"value\":\"zwölf\"}");
     }
 
     @Test
     void columns_may_have_other_names() throws IOException {
-        assertThat(read("Größe;Name\n1;a\n".getBytes(UTF_8), null, "name", "größe"))
+        assertThat(Imports.read(
+                        "Größe;Name\n1;a\n", Imports.columns(Map.of(Column.KEY, "name", Column.VALUE, "größe"))))
                 .containsExactly("{\"key\":\"a\",\"value\":\"1\"}");
     }
 

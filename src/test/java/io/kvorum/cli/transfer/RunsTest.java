@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.testing.ManualClock;
+import io.kvorum.version.ExpiryText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keys out of a cluster and into one, without a cluster. */
 class RunsTest {
     private final FakeCluster cluster = new FakeCluster();
+    private final ManualClock clock = new ManualClock();
     private final List<String> refused = new ArrayList<>();
     private final List<String> waited = new ArrayList<>();
     private final Report report = new Report() {
@@ -37,11 +40,11 @@ class RunsTest {
     };
 
     private static Items items(String file) throws IOException {
-        return Formats.open(new ByteArrayInputStream(file.getBytes(UTF_8)), null, null, null);
+        return Imports.open(file, Imports.NO_FLAGS);
     }
 
     private ImportRun load(String file) throws IOException {
-        ImportRun run = new ImportRun(cluster, report, false);
+        ImportRun run = new ImportRun(cluster, report, clock, false);
         run.run(items(file));
         return run;
     }
@@ -106,7 +109,7 @@ class RunsTest {
         assertThat(waited).isEmpty();
         assertThat(run.keys()).isEqualTo(3);
         assertThat(run.refused()).isEqualTo(1);
-        assertThat(refused).containsExactly("3: Detail of invalid_key (invalid_key)");
+        assertThat(refused).containsExactly("3: key \"k0002\": Detail of invalid_key (invalid_key)");
     }
 
     @Test
@@ -140,12 +143,29 @@ class RunsTest {
     }
 
     @Test
+    void a_value_that_has_ended_is_counted_and_leaves_the_key_as_it_is() throws IOException {
+        cluster.keys.put("lock", List.of("\"value\":\"today\""));
+        String ended = "\"expires\":\"" + ExpiryText.moment(clock.wallMillis()) + "\"";
+        String alive = "\"expires\":\"" + ExpiryText.moment(clock.wallMillis() + 1) + "\"";
+        ImportRun run = load("{\"key\":\"lock\",\"value\":\"yesterday\"," + ended + "}\n"
+                + "{\"key\":\"cart\",\"siblings\":[{\"value\":1," + alive + "},{\"value\":2," + ended + "}]}\n"
+                + "{\"key\":\"offer\",\"value\":{" + ended + "}}\n");
+        assertThat(cluster.keys)
+                .containsEntry("lock", List.of("\"value\":\"today\""))
+                .containsEntry("cart", List.of("\"value\":1," + alive))
+                .containsKey("offer");
+        assertThat(run.keys()).isEqualTo(2);
+        assertThat(run.ended()).isEqualTo(1);
+        assertThat(refused).isEmpty();
+    }
+
+    @Test
     void only_a_restore_replaces_siblings() throws IOException {
         cluster.keepsSiblings = true;
         cluster.keys.put("k", new ArrayList<>(List.of("\"value\":1", "\"value\":2")));
         load("{\"key\":\"k\",\"value\":3}");
         assertThat(cluster.keys.get("k")).hasSize(3);
-        new ImportRun(cluster, report, true).run(items("{\"key\":\"k\",\"value\":4}"));
+        new ImportRun(cluster, report, clock, true).run(items("{\"key\":\"k\",\"value\":4}"));
         assertThat(cluster.keys.get("k")).containsExactly("\"value\":4");
     }
 
@@ -158,7 +178,7 @@ class RunsTest {
         }
         writer.end();
         String damaged = out.toString(UTF_8).replace("k0002", "k0003");
-        ImportRun run = new ImportRun(cluster, report, true);
+        ImportRun run = new ImportRun(cluster, report, clock, true);
         assertThatThrownBy(() -> run.run(new BackupReader(new ByteArrayInputStream(damaged.getBytes(UTF_8)))))
                 .hasMessageContaining("line 4 was changed");
         assertThat(run.keys()).isEqualTo(2);

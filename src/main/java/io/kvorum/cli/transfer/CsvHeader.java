@@ -1,0 +1,84 @@
+package io.kvorum.cli.transfer;
+
+import io.kvorum.cli.transfer.CsvOptions.Column;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** The row that names the columns of a table, and which of them hold what. */
+final class CsvHeader {
+    private final List<String> headings;
+    private final CsvOptions options;
+
+    /** @param headings without the spaces around them */
+    CsvHeader(List<String> headings, CsvOptions options) {
+        this.headings = headings;
+        this.options = options;
+    }
+
+    /** Whether this row is the header at all, and not a title above it. */
+    boolean namesKeyAndValue() {
+        return !places(Column.KEY).isEmpty()
+                && !(places(Column.VALUE).isEmpty()
+                        && places(Column.VALUE_BASE64).isEmpty());
+    }
+
+    /**
+     * The place of each column that is read.
+     *
+     * @throws IOException when the header can be read in two ways, or lacks a column that a flag names
+     */
+    Map<Column, Integer> columns() throws IOException {
+        Map<Column, Integer> columns = new EnumMap<>(Column.class);
+        for (Column column : Column.values()) {
+            List<Integer> places = places(column);
+            boolean isNamed = options.columns().containsKey(column);
+            if (places.isEmpty()) {
+                if (isNamed) {
+                    throw new IOException("it has no column \"" + options.heading(column) + "\" for " + column.flag);
+                }
+                continue;
+            }
+            String heading = headings.get(places.get(0));
+            if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
+                throw new IOException("its column \"" + heading + "\" may be meant as the " + column.member
+                        + " of each key, or be unrelated: " + column.flag + " " + heading
+                        + " takes it so, and --ignore-column " + heading + " leaves it out");
+            }
+            if (places.size() > 1) {
+                throw new IOException("it has " + places.size() + " columns named \"" + heading
+                        + "\": give the one that is meant a name of its own");
+            }
+            columns.put(column, places.get(0));
+        }
+        return columns;
+    }
+
+    /** Letter case counts only where a flag has to choose between headings that differ in nothing else. */
+    private List<Integer> places(Column column) {
+        String wanted = options.heading(column);
+        if (options.columns().containsKey(column)) {
+            return places(headings.contains(wanted) ? wanted::equals : wanted::equalsIgnoreCase);
+        }
+        boolean isTaken = options.columns().values().stream().anyMatch(wanted::equalsIgnoreCase);
+        return isTaken || options.ignores(wanted) ? List.of() : places(wanted::equalsIgnoreCase);
+    }
+
+    private List<Integer> places(Predicate<String> matches) {
+        return IntStream.range(0, headings.size())
+                .filter(place -> matches.test(headings.get(place)))
+                .boxed()
+                .toList();
+    }
+
+    /** A table whose headings are all spelt as the members of a write was made for Kvorum. */
+    private boolean hasOnlyOwnHeadings() {
+        return headings.stream()
+                .allMatch(heading -> heading.isEmpty()
+                        || Arrays.stream(Column.values()).anyMatch(column -> column.member.equals(heading)));
+    }
+}

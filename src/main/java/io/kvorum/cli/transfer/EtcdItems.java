@@ -1,0 +1,73 @@
+package io.kvorum.cli.transfer;
+
+import io.kvorum.cli.transfer.RawJson.NotReadable;
+import io.kvorum.json.Utf8;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * What {@code etcdctl get -w json} prints: keys and values in base64. An empty value is left out there, and so are all values after
+ * {@code --keys-only}. So keys without a value are held back until another key shows that the file has values.
+ */
+final class EtcdItems extends PageItems {
+    static final String ARRAY = "kvs";
+
+    private static final int MOST_HELD = 10_000;
+
+    private final Queue<Item> held = new ArrayDeque<>();
+    private boolean hasValues;
+    private long leased;
+
+    EtcdItems(InputStream in, ImportOptions options) throws IOException {
+        super(in, ARRAY, options.partial());
+        this.hasValues = options.emptyValues();
+    }
+
+    @Override
+    Item read() throws IOException {
+        while (!hasValues) {
+            Item item = super.read();
+            if (item == null && held.isEmpty()) {
+                return null;
+            }
+            if (item == null || held.size() == MOST_HELD) {
+                throw new IOException("it has keys and no values, as after etcdctl get --keys-only:"
+                        + " make it again without that, or store empty values with --empty-values");
+            }
+            held.add(item);
+        }
+        return held.isEmpty() ? super.read() : held.poll();
+    }
+
+    @Override
+    Item entry(long line, String json) {
+        String key = null;
+        try {
+            Map<String, String> members = RawJson.members(json);
+            hasValues |= members.containsKey("value");
+            // Until it is decoded, the key is named as the file has it.
+            key = EntryForm.key(members);
+            String decoded = Utf8.decodeOrNull(EntryForm.decoded("key", members.get("key")));
+            if (decoded == null) {
+                throw new NotReadable("this base64 stands for a key that is not UTF-8, as keys must be");
+            }
+            key = decoded;
+            String put = EntryForm.putOfBase64(key, members.get("value"));
+            leased += members.getOrDefault("lease", "0").matches("\"?0\"?") ? 0 : 1;
+            return new Item.Entry(line, key, List.of(put));
+        } catch (NotReadable e) {
+            return new Item.Refused(line, key, e.getMessage());
+        }
+    }
+
+    @Override
+    public List<String> warnings() {
+        return leased == 0
+                ? List.of()
+                : List.of("the file does not say when leases end; keys that had one and now last: " + leased);
+    }
+}

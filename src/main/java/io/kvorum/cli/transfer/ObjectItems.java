@@ -1,0 +1,45 @@
+package io.kvorum.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/** {@code {"key": value, …}}: each member of an object is a key. */
+final class ObjectItems extends TreeItems {
+    private final boolean takesSeveral;
+    private boolean begun;
+
+    /** @param takesSeveral whether the user has named this format; else a second object shows that the file holds records */
+    ObjectItems(InputStream in, boolean takesSeveral) throws IOException {
+        super(in);
+        this.takesSeveral = takesSeveral;
+    }
+
+    @Override
+    Item read() throws IOException {
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+            if (token == JsonToken.FIELD_NAME) {
+                return member();
+            }
+            if (token == JsonToken.START_OBJECT) {
+                if (begun && !takesSeveral) {
+                    return lost("a second object follows the one whose members were taken for keys;"
+                            + " --format object or --format records says what they are");
+                }
+                begun = true;
+            } else if (token != JsonToken.END_OBJECT) {
+                return lost("it is no JSON object");
+            }
+        }
+        return null;
+    }
+
+    private Item member() throws IOException {
+        long line = line();
+        String key = parser.currentName();
+        parser.nextToken();
+        String value = RawJson.compact(parser);
+        return new Item.Entry(line, key, List.of("{\"key\":" + RawJson.string(key) + ",\"value\":" + value + "}"));
+    }
+}

@@ -1,0 +1,69 @@
+package io.kvorum.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * The answer to a request for many keys, as {@code kvorum list --values -o json} prints it: an object with the keys in an array, and
+ * perhaps a member which says that there are more.
+ */
+class PageItems extends TreeItems {
+    private final String array;
+    private final boolean partial;
+    private boolean isInArray;
+
+    /**
+     * @param array the member that holds the keys
+     * @param partial whether a page is taken that is not the last
+     */
+    PageItems(InputStream in, String array, boolean partial) throws IOException {
+        super(in);
+        this.array = array;
+        this.partial = partial;
+    }
+
+    /** Whether this member says that keys were left out: Kvorum has {@code next} for it, and etcd has {@code more}. */
+    static boolean saysMore(String name, JsonToken value) {
+        return (name.equals("next") && value == JsonToken.VALUE_STRING)
+                || (name.equals("more") && value == JsonToken.VALUE_TRUE);
+    }
+
+    static IOException incomplete() {
+        return new IOException("it says that there are more keys than it holds, as after --limit:"
+                + " make it again without a limit, or take this part with --partial");
+    }
+
+    @Override
+    Item read() throws IOException {
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+            if (token == JsonToken.END_ARRAY) {
+                isInArray = false;
+            } else if (isInArray) {
+                return entry(line(), RawJson.compact(parser));
+            } else if (token == JsonToken.FIELD_NAME) {
+                enterMember();
+            } else if (token != JsonToken.START_OBJECT && token != JsonToken.END_OBJECT) {
+                return lost("it is no JSON object with the member \"" + array + "\"");
+            }
+        }
+        return null;
+    }
+
+    private void enterMember() throws IOException {
+        String name = parser.currentName();
+        JsonToken value = parser.nextToken();
+        if (saysMore(name, value) && !partial) {
+            throw incomplete();
+        }
+        isInArray = name.equals(array) && value == JsonToken.START_ARRAY;
+        if (!isInArray) {
+            parser.skipChildren();
+        }
+    }
+
+    /** What one element of the array says. */
+    Item entry(long line, String json) {
+        return EntryForm.read(line, json);
+    }
+}

@@ -1,0 +1,34 @@
+package io.kvorum.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** An object for each key, as an export has them, but each on several lines or all in an array. */
+class RecordItems extends TreeItems {
+    RecordItems(InputStream in) throws IOException {
+        super(in);
+    }
+
+    @Override
+    final Item read() throws IOException {
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+            long line = line();
+            if (token == JsonToken.START_OBJECT) {
+                return entry(line, RawJson.compact(parser));
+            }
+            boolean isInnerArray = token == JsonToken.START_ARRAY
+                    && !parser.getParsingContext().getParent().inRoot();
+            if (token.isScalarValue() || isInnerArray) {
+                parser.skipChildren();
+                return new Item.Refused(line, "it is no JSON object");
+            }
+        }
+        return null;
+    }
+
+    /** What one of the objects says. */
+    Item entry(long line, String json) {
+        return EntryForm.read(line, json);
+    }
+}
