@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,9 +49,11 @@ final class OwnVertx {
 
     <T> T await(Supplier<Future<T>> request) {
         refuseEventLoop();
+        CompletableFuture<T> answer = begin(request);
         try {
-            return begin(request).get();
+            return answer.get();
         } catch (InterruptedException e) {
+            CompletableFuture<?> unused = answer.thenAccept(OwnVertx::discard);
             Thread.currentThread().interrupt();
             throw abandoned("The thread was interrupted");
         } catch (ExecutionException e) {
@@ -62,11 +65,23 @@ final class OwnVertx {
     <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         CompletableFuture<?> unused = begin(request)
-                .handleAsync(
-                        (result, failure) ->
-                                failure == null ? stage.complete(result) : stage.completeExceptionally(failure),
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            if (failure != null) {
+                                stage.completeExceptionally(failure);
+                            } else if (!stage.complete(result)) {
+                                discard(result);
+                            }
+                        },
                         this::callBack);
         return stage;
+    }
+
+    /** A lock whose caller has stopped waiting would be renewed for ever, and nobody could release it. */
+    private static void discard(Object result) {
+        if (result instanceof Lock lock) {
+            lock.release();
+        }
     }
 
     private void callBack(Runnable callback) {

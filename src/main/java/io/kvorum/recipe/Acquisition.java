@@ -2,10 +2,13 @@ package io.kvorum.recipe;
 
 import io.kvorum.client.GetResult;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Tries to take a lock until the wait is over. A lease begins only with an acknowledged write. If a write of unknown outcome turns out to
@@ -18,26 +21,61 @@ final class Acquisition {
     private final Loop loop;
     private final LockKey key;
     private final LockOptions options;
+    private final Consumer<Throwable> whenRefused;
     private final long startNanos;
     private final Promise<Lease> result = Promise.promise();
 
+    private Scheduler.Cancellable nextAttempt = () -> {};
+    private boolean asking;
+    private int failures;
     private boolean mayBeOurs;
     private int extraAttempts;
 
-    Acquisition(Loop loop, String name, LockOptions options) {
+    /**
+     * The wait counts from here.
+     *
+     * @param whenRefused is told of each attempt that fails
+     */
+    Acquisition(Loop loop, String name, LockOptions options, Consumer<Throwable> whenRefused) {
         this.loop = loop;
         this.key = new LockKey(loop, name, options);
         this.options = options;
+        this.whenRefused = whenRefused;
         this.startNanos = loop.clock().nanoTime();
     }
 
-    Future<Lease> run() {
-        attempt(1);
+    Future<Lease> result() {
         return result.future();
     }
 
-    private void attempt(int number) {
-        key.read(null).compose(this::take).onComplete(result::complete, failure -> failed(number, failure));
+    /** What is left of the wait. */
+    long leftMillis() {
+        Duration left = options.maxWait().minusNanos(loop.clock().nanoTime() - startNanos);
+        return Math.max(0, TimeUnit.MILLISECONDS.convert(left));
+    }
+
+    /** Moves the next attempt, at most to the end of the wait. If an attempt is under way, the next follows it closely. */
+    void askIn(long millis) {
+        failures = 0;
+        if (!asking) {
+            nextAttempt.cancel();
+            nextAttempt = loop.scheduler().after(Math.max(0, Math.min(millis, leftMillis())), this::ask);
+        }
+    }
+
+    /** Ends a wait in which the cluster was never asked. */
+    void giveUp(Throwable reason) {
+        result.fail(reason);
+    }
+
+    /** Makes an attempt now, and more of them until there is a result. */
+    void ask() {
+        asking = true;
+        // Within a future, because the waiters behind this one would wait for ever after an exception.
+        Future.succeededFuture()
+                .compose(now -> key.read(null))
+                .compose(this::take)
+                .onComplete(result::complete, this::failed);
     }
 
     private Future<Lease> take(GetResult read) {
@@ -53,18 +91,19 @@ final class Acquisition {
         });
     }
 
-    private void failed(int attempt, Throwable failure) {
+    private void failed(Throwable failure) {
+        whenRefused.accept(failure);
         boolean late = failure instanceof TimeoutException;
         mayBeOurs |= late || failure instanceof UnknownOutcomeException;
         boolean mayPass = late || failure instanceof LockHeldException || Retries.isTransient(failure);
-        long leftMillis = TimeUnit.MILLISECONDS.convert(
-                options.maxWait().minusNanos(loop.clock().nanoTime() - startNanos));
+        long leftMillis = leftMillis();
         if (mayPass && leftMillis > 0) {
-            loop.afterAttempt(attempt, leftMillis, () -> attempt(attempt + 1));
+            asking = false;
+            nextAttempt = loop.afterAttempt(++failures, leftMillis, this::ask);
         } else if (!mayBeOurs) {
             result.fail(failure);
         } else if (mayPass && extraAttempts++ < EXTRA_ATTEMPTS) {
-            attempt(attempt + 1);
+            ask();
         } else {
             key.free().onComplete(any -> result.fail(failure));
         }

@@ -18,13 +18,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * An {@link AsyncMap} with a key for each entry. {@code get} and {@code put} are plain requests. Whatever depends on the value before is
- * a conditional write. As in Vert.x, an argument that cannot be stored is refused at once, by an exception.
+ * a conditional write. Writes take effect in the order of their calls, and a read waits for those before it. As in Vert.x, an argument
+ * that cannot be stored is refused at once, by an exception.
  */
 final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     private static final Backoff BACKOFF =
@@ -33,28 +35,39 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     private final Vertx vertx;
     private final KvClient client;
+    private final Queues queues;
+    private final String name;
     private final Namespace namespace;
 
-    KvAsyncMap(Vertx vertx, KvClient client, String name) {
+    KvAsyncMap(Vertx vertx, KvClient client, Queues queues, String name) {
         this.vertx = vertx;
         this.client = client;
+        this.queues = queues;
+        this.name = name;
         this.namespace = new Namespace(client, "map", name);
     }
 
     @Override
     public Future<V> get(K key) {
-        return client.get(stored(key)).map(read -> read.found() ? decode(read.value()) : null);
+        String stored = stored(key);
+        return written(stored)
+                .compose(now -> client.get(stored))
+                .map(read -> read.found() ? decode(read.value()) : null);
     }
 
     @Override
     public Future<Void> put(K key, V value) {
-        return client.put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT)
-                .mapEmpty();
+        return put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT);
     }
 
     @Override
     public Future<Void> put(K key, V value, long ttl) {
-        return client.put(stored(key), MapCodec.encode(value), ending(ttl)).mapEmpty();
+        return put(stored(key), MapCodec.encode(value), ending(ttl));
+    }
+
+    private Future<Void> put(String stored, Value value, PutOptions options) {
+        return inOrder(writes ->
+                writes.put(stored, () -> client.put(stored, value, options).mapEmpty()));
     }
 
     @Override
@@ -101,17 +114,17 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<Void> clear() {
-        return namespace.clear();
+        return inOrder(writes -> writes.clear(namespace::clear));
     }
 
     @Override
     public Future<Integer> size() {
-        return namespace.size();
+        return written(null).compose(now -> namespace.size());
     }
 
     @Override
     public Future<Set<K>> keys() {
-        return namespace.entries(false).map(all -> all.stream().map(this::keyOf).collect(Collectors.toSet()));
+        return list(false).map(all -> all.stream().map(this::keyOf).collect(Collectors.toSet()));
     }
 
     @Override
@@ -121,11 +134,24 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<Map<K, V>> entries() {
-        return namespace.entries(true).map(all -> {
+        return list(true).map(all -> {
             Map<K, V> entries = new LinkedHashMap<>();
             all.forEach(entry -> entries.put(keyOf(entry), decode(entry.value())));
             return entries;
         });
+    }
+
+    private Future<List<KeyEntry>> list(boolean values) {
+        return written(null).compose(now -> namespace.entries(values));
+    }
+
+    private <T> Future<T> inOrder(Function<MapWrites, Future<T>> write) {
+        return queues.confinement().run(() -> write.apply(queues.writes(client, name)));
+    }
+
+    /** Waits for the writes that were called before: those of one key, or all of them if it is null. */
+    private Future<Void> written(String stored) {
+        return queues.confinement().run(() -> queues.written(client, name, stored));
     }
 
     private Future<Boolean> swapIfEqual(K key, V expected, Value next, PutOptions options) {
@@ -140,6 +166,10 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
      */
     private Future<Value> swap(K key, Predicate<Value> condition, Value next, PutOptions options) {
         String stored = stored(key);
+        return inOrder(writes -> writes.swap(stored, () -> swapNow(stored, condition, next, options)));
+    }
+
+    private Future<Value> swapNow(String stored, Predicate<Value> condition, Value next, PutOptions options) {
         return whileOvertaken(
                 1, () -> client.get(stored, GetOptions.DEFAULT.linearizable()).compose(read -> {
                     Value found = read.found() ? read.value() : null;

@@ -57,10 +57,17 @@ public final class KvLock implements Lock {
         return confinement.run(lease::release);
     }
 
-    /** As {@link #unlock()}, but a failure is only logged. */
+    /** As {@link #unlock()}, but nobody can wait for it, and a failure is only logged. */
     @Override
     public void release() {
-        unlock().onFailure(failure -> LOG.warn(
-                "The lock {} may stay taken until its lease is over: {}", Json.encode(name), failure.getMessage()));
+        unlockOrLog();
+    }
+
+    /** Always succeeds. */
+    Future<Void> unlockOrLog() {
+        return unlock().otherwise(failure -> {
+            LOG.warn("The lock {} may stay taken until its lease is over: {}", Json.encode(name), failure.getMessage());
+            return null;
+        });
     }
 }

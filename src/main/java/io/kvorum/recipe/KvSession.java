@@ -3,6 +3,7 @@ package io.kvorum.recipe;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.auth.prng.VertxContextPRNG;
+import io.vertx.ext.web.Session;
 import io.vertx.ext.web.sstore.AbstractSession;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,19 +17,23 @@ final class KvSession extends AbstractSession {
     /** A session at one moment. A login gives the same session another id. */
     record State(String id, Value value) {}
 
+    private final SessionWrites writes;
+
     /** What the cluster is known to have held; null for a new session. */
     private volatile State stored;
 
     /** What needs no write, because it is stored or on its way; null when the next put must write. */
     private volatile State clean;
 
-    KvSession(VertxContextPRNG random, long timeout, int idLength) {
+    KvSession(VertxContextPRNG random, SessionWrites writes, long timeout, int idLength) {
         super(random, timeout, idLength);
+        this.writes = writes;
     }
 
     /** @param expires null when it is not known */
-    KvSession(VertxContextPRNG random, State state, Instant expires) {
+    KvSession(VertxContextPRNG random, SessionWrites writes, State state, Instant expires) {
         super(random);
+        this.writes = writes;
         if (!TYPE.equals(state.value().contentType())) {
             throw new IllegalArgumentException("The value is not of the type " + TYPE);
         }
@@ -44,6 +49,13 @@ final class KvSession extends AbstractSession {
         stored = state;
         // Written anew, because the same data may come in another order once it has been read.
         clean = state();
+    }
+
+    @Override
+    public Session regenerateId() {
+        super.regenerateId();
+        writes.regenerated(this);
+        return this;
     }
 
     Duration ttl() {

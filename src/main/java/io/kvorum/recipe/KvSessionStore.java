@@ -9,7 +9,9 @@ import io.kvorum.client.PutOptions;
 import io.kvorum.client.SiblingView;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.version.Value;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -21,9 +23,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,24 +39,22 @@ import org.slf4j.LoggerFactory;
 public final class KvSessionStore implements SessionStore {
     private static final Logger LOG = LoggerFactory.getLogger(KvSessionStore.class);
 
+    private final Vertx vertx;
     private final KvClient client;
     private final Namespace namespace;
     private final VertxContextPRNG random;
     private final Confinement confinement;
-
-    /**
-     * The last write of each key that has one under way; confined. Vert.x Web does not wait for the write before it answers, so the
-     * browser's next request may be faster.
-     */
-    private final Map<String, Future<Void>> writing = new HashMap<>();
+    private final SessionWrites writes;
 
     private volatile long retryTimeout = 1000;
 
     private KvSessionStore(Vertx vertx, KvClient client, String name) {
+        this.vertx = vertx;
         this.client = Objects.requireNonNull(client, "client");
         this.namespace = new Namespace(client, "sessions", name);
         this.random = VertxContextPRNG.current(vertx);
         this.confinement = new Confinement(vertx);
+        this.writes = SessionWrites.of(vertx);
     }
 
     /**
@@ -91,13 +89,13 @@ public final class KvSessionStore implements SessionStore {
 
     @Override
     public Session createSession(long timeout, int length) {
-        return new KvSession(random, timeout, length);
+        return new KvSession(random, writes, timeout, length);
     }
 
     @Override
     public Future<Session> get(String id) {
         String key = key(id);
-        return confinement.run(() -> afterWrites(key, () -> client.get(key))).map(read -> session(id, read));
+        return afterWrites(key, () -> client.get(key)).map(read -> session(id, read));
     }
 
     private Session session(String id, GetResult read) {
@@ -106,7 +104,7 @@ public final class KvSessionStore implements SessionStore {
             return null;
         }
         try {
-            KvSession session = new KvSession(random, new KvSession.State(id, value), read.expires());
+            KvSession session = new KvSession(random, writes, new KvSession.State(id, value), read.expires());
             if (read.conflicting()) {
                 session.markDirty();
             }
@@ -140,10 +138,11 @@ public final class KvSessionStore implements SessionStore {
     }
 
     private Future<Void> save(KvSession session) {
+        writes.forgetNewId(session);
         KvSession.State state = session.state();
         String key = key(state.id());
         if (!session.changeTo(state)) {
-            return confinement.run(() -> afterWrites(key, () -> prolong(key, session.ttl())));
+            return afterWrites(key, () -> prolong(key, session.ttl()));
         }
         return write(key, () -> store(key, session, state)).andThen(written -> {
             if (written.failed()) {
@@ -186,7 +185,15 @@ public final class KvSessionStore implements SessionStore {
     @Override
     public Future<Void> delete(String id) {
         String key = key(id);
-        return write(key, () -> client.delete(key).mapEmpty());
+        Future<Void> deleted = write(key, () -> client.delete(key).mapEmpty());
+        for (String newId : writes.successors(id)) {
+            // Vert.x Web answers now, but puts the new id only in its handler of this delete.
+            // A task on its context runs after that handler.
+            Context caller = vertx.getOrCreateContext();
+            writes.expect(
+                    key(newId), Future.future(put -> deleted.onComplete(any -> caller.runOnContext(put::complete))));
+        }
+        return deleted;
     }
 
     @Override
@@ -205,15 +212,15 @@ public final class KvSessionStore implements SessionStore {
     }
 
     private Future<Void> write(String key, Supplier<Future<Void>> request) {
-        return confinement.run(() -> {
-            Future<Void> written = afterWrites(key, request);
-            writing.put(key, written);
-            return written.onComplete(any -> writing.remove(key, written));
-        });
+        Promise<Void> ended = Promise.promise();
+        Future<Void> before = writes.add(key, ended.future());
+        // Ends on the store's own context, because that of the caller may be a worker that blocks.
+        return confinement.run(() -> before.compose(now -> Retries.of(request)).andThen(any -> ended.complete()));
     }
 
     private <T> Future<T> afterWrites(String key, Supplier<Future<T>> request) {
-        return writing.getOrDefault(key, Future.succeededFuture()).transform(any -> Retries.of(request));
+        Future<Void> before = writes.ended(key);
+        return confinement.run(() -> before.compose(now -> Retries.of(request)));
     }
 
     /** An id is as good as a password, and keys show in lists, logs and backups. The hash also makes a valid key of any cookie. */

@@ -3,12 +3,9 @@ package io.kvorum.recipe;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.UnknownOutcomeException;
-import io.kvorum.port.Clock;
-import io.kvorum.runtime.SecureEntropy;
-import io.kvorum.runtime.SystemClock;
-import io.kvorum.runtime.VertxScheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.LocalMap;
@@ -16,6 +13,7 @@ import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Takes the place of {@code vertx.sharedData()}, and keeps locks, counters and maps in Kvorum. Whatever has "local" in its name stays in
@@ -26,17 +24,17 @@ import java.util.Objects;
  */
 public final class KvSharedData implements SharedData {
     private final Vertx vertx;
+    private final KvClient client;
+    private final Queues queues;
     private final Confinement confinement;
-    private final Loop loop;
     private final Counting counting;
     private final LockOptions lockOptions;
 
     private KvSharedData(Vertx vertx, KvClient client, LockOptions lockOptions) {
-        Clock clock = new SystemClock();
         this.vertx = vertx;
-        this.confinement = new Confinement(vertx);
-        this.loop =
-                new Loop(client, clock, new VertxScheduler(vertx, confinement.context(), clock), new SecureEntropy());
+        this.client = client;
+        this.queues = Queues.of(vertx);
+        this.confinement = queues.confinement();
         this.counting = new Counting(client);
         this.lockOptions = lockOptions;
     }
@@ -63,14 +61,15 @@ public final class KvSharedData implements SharedData {
     }
 
     /**
-     * Takes a lock, which is the key {@code lock:NAME}. Those who wait for it are served in no order.
+     * Takes a lock, which is the key {@code lock:NAME}. Those who wait for it through one client are served in the order of their calls.
      *
      * @return fails with {@link LockHeldException} when somebody else holds it at the end of the wait
      */
     public Future<KvLock> lock(String name, LockOptions options) {
         Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(options, "options");
         return confinement.run(
-                () -> new Acquisition(loop, name, options).run().map(lease -> new KvLock(confinement, name, lease)));
+                () -> queues.lock(client, name).take(options).map(lease -> new KvLock(confinement, name, lease)));
     }
 
     @Override
@@ -81,6 +80,23 @@ public final class KvSharedData implements SharedData {
     @Override
     public Future<Lock> getLockWithTimeout(String name, long timeout) {
         return lock(name, lockOptions.maxWait(Duration.ofMillis(timeout))).map(Lock.class::cast);
+    }
+
+    /** Completes after the release, so that the program may close its client then. A release that fails is only logged. */
+    @Override
+    public <T> Future<T> withLock(String name, long timeout, Supplier<Future<T>> block) {
+        return lock(name, lockOptions.maxWait(Duration.ofMillis(timeout)))
+                .compose(lock ->
+                        Future.succeededFuture().compose(now -> call(block)).eventually(lock::unlockOrLog));
+    }
+
+    /** Wraps an exception as the {@code withLock} of Vert.x does. */
+    private static <T> Future<T> call(Supplier<Future<T>> block) {
+        try {
+            return Objects.requireNonNull(block.get(), "The block of withLock returned null instead of a future");
+        } catch (RuntimeException e) {
+            return Future.failedFuture(new VertxException(e));
+        }
     }
 
     /** A counter, which is the key {@code counter:NAME} and begins at 0. A change that would overflow fails. */
@@ -94,7 +110,7 @@ public final class KvSharedData implements SharedData {
     /** A map, whose entries are the keys {@code map:NAME:KEY}. It refuses objects that only Java serialization could store. */
     @Override
     public <K, V> Future<AsyncMap<K, V>> getAsyncMap(String name) {
-        return Future.succeededFuture(new KvAsyncMap<>(vertx, loop.client(), Objects.requireNonNull(name, "name")));
+        return Future.succeededFuture(new KvAsyncMap<>(vertx, client, queues, Objects.requireNonNull(name, "name")));
     }
 
     @Override

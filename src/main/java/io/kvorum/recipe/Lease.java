@@ -24,6 +24,7 @@ final class Lease {
     private final Duration requestTimeout;
     private final long token;
     private final Promise<String> lost = Promise.promise();
+    private final Promise<Void> ended = Promise.promise();
 
     private String etag;
     private String trouble = "";
@@ -56,6 +57,11 @@ final class Lease {
 
     Future<String> lost() {
         return lost.future();
+    }
+
+    /** Succeeds when the lease is lost, or its release has succeeded or failed. */
+    Future<Void> ended() {
+        return ended.future();
     }
 
     /** Plans the next renewal for when a third of the lease has passed. */
@@ -111,12 +117,15 @@ final class Lease {
     private void lose(String reason) {
         if (end()) {
             lost.complete(reason);
+            ended.complete();
         }
     }
 
     Future<Void> release() {
         end();
-        return Retries.of(() -> key.free(etag));
+        return Future.succeededFuture()
+                .compose(now -> Retries.of(() -> key.free(etag)))
+                .andThen(any -> ended.tryComplete());
     }
 
     /** Returns whether this call ended the lease. */

@@ -12,8 +12,11 @@ import io.kvorum.port.Scheduler;
  * @param client is called on that thread, and so answers there
  */
 record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) {
+    static final long LONGEST_BACKOFF_MILLIS = 500;
+
     /** Waits for a random time that grows with the number of the attempt, so that rivals get out of step. */
     Scheduler.Cancellable afterAttempt(int number, long mostMillis, Runnable next) {
-        return scheduler.after(Math.min(new Backoff(10, 500, entropy).delayMillis(number), mostMillis), next);
+        long millis = new Backoff(10, LONGEST_BACKOFF_MILLIS, entropy).delayMillis(number);
+        return scheduler.after(Math.min(millis, mostMillis), next);
     }
 }

@@ -95,6 +95,19 @@ class KvSessionStoreTest {
     }
 
     @Test
+    void a_read_of_a_new_id_waits_for_the_put_that_follows_the_delete_of_the_old_one() {
+        KvSessionStore otherVerticle = KvSessionStore.create(NODE.vertx(), NODE.client(), "app");
+        Session login = read().regenerateId().put("role", "admin");
+        Session sentTwice = read().regenerateId();
+        Future<Session> next = Future.future(found -> NODE.vertx().runOnContext(now -> {
+            store.delete(login.oldId()).compose(deleted -> store.put(login));
+            otherVerticle.get(login.id()).onComplete(found);
+        }));
+        assertThat(await(next).data()).containsEntry("role", "admin");
+        assertThat(await(store.get(sentTwice.id()))).isNull();
+    }
+
+    @Test
     void a_write_is_repeated_when_its_node_dies_before_or_after_it() {
         MemoryKvClient dying = new MemoryKvClient(() -> 1);
         dying.plan(Fault.REQUEST_LATE, Fault.ANSWER_LOST);

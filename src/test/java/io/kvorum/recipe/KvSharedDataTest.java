@@ -7,7 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.client.BatchRequest;
 import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.KvConnection;
+import io.kvorum.client.MemoryKvClient;
+import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.OneNode;
 import io.kvorum.testing.Seeds;
@@ -17,6 +22,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -30,8 +36,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -201,6 +209,94 @@ public class KvSharedDataTest {
         assertThat(await(shared.lock("l").compose(lock -> lock.unlock().map(lock)))
                         .isHeld())
                 .isFalse();
+    }
+
+    @Test
+    void waiters_of_several_objects_on_one_client_are_served_in_order() {
+        List<Integer> served = new CopyOnWriteArrayList<>();
+        await(Future.all(IntStream.range(0, 50)
+                .mapToObj(i -> KvSharedData.create(NODE.vertx(), NODE.client())
+                        .withLock("queue", 60_000, () -> Future.succeededFuture(served.add(i))))
+                .toList()));
+        assertThat(served).hasSize(50).isSorted();
+    }
+
+    @Test
+    void with_lock_completes_after_the_release_however_its_block_ends() {
+        MemoryKvClient slow = new MemoryKvClient(() -> 1);
+        KvSharedData data = KvSharedData.create(NODE.vertx(), slow);
+        Confinement loop = Queues.of(NODE.vertx()).confinement();
+        List<Supplier<Future<String>>> blocks =
+                List.of(() -> Future.succeededFuture("done"), () -> Future.failedFuture("failed"), () -> {
+                    throw new IllegalStateException("thrown");
+                });
+        List<String> outcomes = new ArrayList<>();
+        for (Supplier<Future<String>> block : blocks) {
+            Promise<Void> releasing = Promise.promise();
+            slow.plan(Fault.NONE);
+            slow.otherwise(() -> {
+                releasing.complete();
+                return Fault.ANSWER_LATE;
+            });
+            Future<String> result = data.withLock("l", block);
+            await(releasing.future());
+            assertThat(await(loop.run(() -> Future.succeededFuture(result.isComplete()))))
+                    .isFalse();
+            loop.context().runOnContext(now -> slow.deliver());
+            outcomes.add(await(result.otherwise(Throwable::getMessage)));
+        }
+        assertThat(outcomes).containsExactly("done", "failed", "java.lang.IllegalStateException: thrown");
+    }
+
+    @Test
+    void waiters_that_were_interrupted_or_cancelled_do_not_keep_the_lock() {
+        try (KvConnection kv = KvClient.connect(KvClientOptions.of(NODE.address()))) {
+            KvSharedData data = KvSharedData.create(kv);
+            LockOptions patient = LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1));
+            KvLock holder = kv.await(data.lock("left"));
+            kv.async().stage(data.lock("left", patient)).toCompletableFuture().cancel(true);
+            Future<KvLock> abandoned = data.lock("left", patient);
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> kv.await(abandoned)).isInstanceOf(UnknownOutcomeException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            kv.await(holder.unlock());
+            assertThat(kv.await(data.lock("left", patient)).isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void the_queues_outlive_the_verticle_that_used_them_first() {
+        Vertx vertx = Vertx.vertx();
+        try {
+            MemoryKvClient cluster = new MemoryKvClient(() -> 1);
+            await(vertx.deployVerticle(context ->
+                            KvSharedData.create(vertx, cluster).withLock("l", () -> Future.succeededFuture("first")))
+                    .compose(vertx::undeploy));
+            KvSharedData later = KvSharedData.create(vertx, cluster);
+            await(later.lock("l"));
+            failure(later.getLockWithTimeout("l", 20), LockHeldException.class);
+        } finally {
+            await(vertx.close());
+        }
+    }
+
+    @Test
+    void calls_that_nobody_waits_for_take_effect_in_their_order() {
+        try (KvConnection kv = KvClient.connect(KvClientOptions.of(NODE.address()))) {
+            List<AsyncMap<Object, Object>> maps = Stream.generate(
+                            () -> kv.await(KvSharedData.create(kv).getAsyncMap("order")))
+                    .limit(2)
+                    .toList();
+            for (int i = 0; i <= 200; i++) {
+                maps.get(i % 2).put("k", i);
+            }
+            Future<Object> removed = maps.get(1).remove("k");
+            maps.get(0).put("gone", 1);
+            maps.get(1).clear();
+            maps.get(0).put("k", "last");
+            assertThat(kv.await(maps.get(1).entries())).isEqualTo(Map.of("k", "last"));
+            assertThat(kv.await(removed)).isEqualTo(200);
+        }
     }
 
     @Test

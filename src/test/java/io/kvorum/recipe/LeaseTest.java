@@ -32,7 +32,10 @@ class LeaseTest {
     private final Loop loop = new Loop(cluster, time.clock(), time.scheduler(), new Random(1)::nextLong);
 
     private Future<Lease> take(long waitMillis) {
-        return new Acquisition(loop, "job", ONCE.maxWait(Duration.ofMillis(waitMillis))).run();
+        Acquisition acquisition =
+                new Acquisition(loop, "job", ONCE.maxWait(Duration.ofMillis(waitMillis)), refusal -> {});
+        acquisition.ask();
+        return acquisition.result();
     }
 
     private Lease taken() {

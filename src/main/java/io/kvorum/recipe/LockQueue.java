@@ -1,0 +1,149 @@
+package io.kvorum.recipe;
+
+import io.kvorum.port.Scheduler;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The callers of one client that wait for one lock, in the order in which they came. Only the first asks the cluster, because many
+ * conditional writes of one key defeat each other. The cluster alone decides who holds the lock. Used on the loop.
+ *
+ * <p>A release wakes the next waiter at once, so other programs, which poll, would never find the lock free. Therefore the queue pauses
+ * when it has had the lock for a while.
+ */
+final class LockQueue {
+    static final long LONGEST_TURN_MILLIS = 3000;
+
+    /** Long enough for each waiting program to read the key once, and to write it. */
+    static final long PAUSE_MILLIS = Loop.LONGEST_BACKOFF_MILLIS + 100;
+
+    /** A timer for a wait without a limit would overflow. */
+    private static final long LONGEST_TIMER_MILLIS = TimeUnit.DAYS.toMillis(36_500);
+
+    private final Loop loop;
+    private final String name;
+    private final Runnable whenUnused;
+
+    /** The waiters behind the first, each with the timer that ends its wait. */
+    private final Map<Acquisition, Scheduler.Cancellable> behind = new LinkedHashMap<>();
+
+    /** Those of {@link #behind} whose wait ended while there was no {@link #obstacle} to tell them. */
+    private final List<Acquisition> overdue = new ArrayList<>();
+
+    private Acquisition first;
+
+    /** The lease that this queue took last, until it has ended. */
+    private Lease holder;
+
+    /** Why the lock cannot be had; null until the first waiter has found that out. */
+    private Throwable obstacle;
+
+    /** When the lock began to pass from hand to hand in this queue; null before that. */
+    private Long turnStartNanos;
+
+    private long pauseEndNanos;
+
+    /** @param whenUnused runs when nobody waits for the lock or holds it any more */
+    LockQueue(Loop loop, String name, Runnable whenUnused) {
+        this.loop = loop;
+        this.name = name;
+        this.whenUnused = whenUnused;
+        this.pauseEndNanos = loop.clock().nanoTime();
+    }
+
+    Future<Lease> take(LockOptions options) {
+        Acquisition waiter = new Acquisition(loop, name, options, this::refused);
+        if (first == null) {
+            makeFirst(waiter);
+        } else {
+            long millis = Math.min(waiter.leftMillis(), LONGEST_TIMER_MILLIS);
+            behind.put(waiter, loop.scheduler().after(millis, () -> timeOut(waiter)));
+        }
+        return waiter.result().andThen(ended -> {
+            if (waiter == first) {
+                if (ended.succeeded()) {
+                    taken(ended.result(), options);
+                }
+                advance();
+            }
+        });
+    }
+
+    private void makeFirst(Acquisition waiter) {
+        first = waiter;
+        // A holder in this program wakes the waiter. It polls all the same, because somebody may delete the key.
+        long delayMillis = holder == null
+                ? TimeUnit.NANOSECONDS.toMillis(pauseEndNanos - loop.clock().nanoTime())
+                : Loop.LONGEST_BACKOFF_MILLIS;
+        waiter.askIn(delayMillis);
+    }
+
+    private void advance() {
+        first = null;
+        if (!behind.isEmpty()) {
+            Acquisition next = behind.keySet().iterator().next();
+            behind.remove(next).cancel();
+            overdue.remove(next);
+            makeFirst(next);
+        } else if (holder == null) {
+            whenUnused.run();
+        }
+    }
+
+    private void taken(Lease lease, LockOptions options) {
+        holder = lease;
+        if (turnStartNanos == null) {
+            turnStartNanos = loop.clock().nanoTime();
+        }
+        blockedBy(new LockHeldException(name, options.holder()));
+        lease.ended().onSuccess(any -> {
+            if (holder == lease) {
+                freed();
+            }
+        });
+    }
+
+    private void freed() {
+        holder = null;
+        obstacle = null;
+        long nowNanos = loop.clock().nanoTime();
+        if (TimeUnit.NANOSECONDS.toMillis(nowNanos - turnStartNanos) >= LONGEST_TURN_MILLIS) {
+            turnStartNanos = null;
+            pauseEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+        }
+        if (first == null) {
+            whenUnused.run();
+        } else {
+            makeFirst(first);
+        }
+    }
+
+    /** An attempt of the first waiter has failed. */
+    private void refused(Throwable failure) {
+        if (holder == null && failure instanceof LockHeldException) {
+            turnStartNanos = null;
+        }
+        blockedBy(failure);
+    }
+
+    private void blockedBy(Throwable failure) {
+        obstacle = failure;
+        List<Acquisition> ending = List.copyOf(overdue);
+        overdue.clear();
+        ending.forEach(this::timeOut);
+    }
+
+    /** To say "held" without knowing it would hide a cluster that is down, so the waiter may have to stay for one attempt. */
+    private void timeOut(Acquisition waiter) {
+        if (obstacle == null) {
+            overdue.add(waiter);
+        } else {
+            behind.remove(waiter);
+            waiter.giveUp(obstacle);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.kvorum.recipe;
+
+import io.kvorum.client.KvClient;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Scheduler;
+import io.kvorum.runtime.SecureEntropy;
+import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxScheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Shareable;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The queues for locks and for writes to maps. All {@link KvSharedData} of a client share them, but two clients do not, because they may
+ * lead to different clusters. A queue exists only while it is in use.
+ */
+final class Queues implements Shareable {
+    private record Name(KvClient client, String name) {}
+
+    private final Confinement confinement;
+    private final Clock clock = new SystemClock();
+    private final Entropy entropy = new SecureEntropy();
+    private final Scheduler scheduler;
+    private final Map<Name, LockQueue> locks = new HashMap<>();
+    private final Map<Name, MapWrites> maps = new HashMap<>();
+
+    private Queues(Vertx vertx) {
+        this.confinement = new Confinement(vertx);
+        this.scheduler = new VertxScheduler(vertx, confinement.context(), clock);
+    }
+
+    static Queues of(Vertx vertx) {
+        return PerVertx.get(vertx, Queues.class, () -> new Queues(vertx));
+    }
+
+    /** The context on which the other methods must be called. */
+    Confinement confinement() {
+        return confinement;
+    }
+
+    LockQueue lock(KvClient client, String name) {
+        return locks.computeIfAbsent(
+                new Name(client, name),
+                key -> new LockQueue(new Loop(client, clock, scheduler, entropy), name, () -> locks.remove(key)));
+    }
+
+    /** The caller must add a write at once, because only the end of a write removes the queue. */
+    MapWrites writes(KvClient client, String map) {
+        return maps.computeIfAbsent(new Name(client, map), key -> new MapWrites(scheduler, () -> maps.remove(key)));
+    }
+
+    /** Succeeds when the writes to a map that were called so far have ended; for a key that is not null, those that touch it. */
+    Future<Void> written(KvClient client, String map, String key) {
+        MapWrites writes = maps.get(new Name(client, map));
+        if (writes == null) {
+            return Future.succeededFuture();
+        }
+        return key == null ? writes.allEnded() : writes.ended(key);
+    }
+}
