@@ -2,51 +2,77 @@ package io.kvorum.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.cli.CaughtSignals.Signal;
+import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A command that runs with the streams of this process, and can be ended together with the processes that it started. */
+/** Starts a command with the streams of this process as a shell would, and sends signals. */
 final class ChildProcess {
+    static final String SHELL = "/bin/sh";
+
     private static final int CANNOT_RUN = 127;
 
     /** Turns the octal escapes in its arguments into bytes, and becomes the command. The dot keeps line ends at the end of a word. */
     private static final String UNESCAPE = "for kvorum_word do shift; kvorum_word=$(printf '%b.' \"$kvorum_word\");"
             + " set -- \"$@\" \"${kvorum_word%.}\"; done; exec \"$@\"";
 
-    private final Process process;
+    private static final List<String> UNBLOCK_QUIT = List.of("/usr/bin/env", "--default-signal=QUIT", "--");
 
-    private ChildProcess(Process process) {
-        this.process = process;
-    }
+    private ChildProcess() {}
 
     /** @param variables what the command gets beside the environment of this process */
-    static ChildProcess start(List<String> words, Map<String, String> variables) {
-        ProcessBuilder builder = new ProcessBuilder(inAnyLocale(words)).inheritIO();
+    static Process start(List<String> words, Map<String, String> variables) {
+        ProcessBuilder builder = new ProcessBuilder(withQuitUnblocked(inAnyLocale(words))).inheritIO();
         // The token was given for the lock. Builds and scripts print their environment, and hand it on.
         builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
         builder.environment().putAll(variables);
         try {
-            return new ChildProcess(builder.start());
+            return builder.start();
         } catch (IOException e) {
             String hint = words.get(0).contains(" ") ? "; for a line of shell write -- sh -c '...'" : "";
             throw new CliException(CANNOT_RUN, "cannot_run", e.getMessage() + hint);
         }
     }
 
+    /**
+     * The children of Java 17 begin with SIGQUIT blocked, so that Ctrl-\ would not reach them. The {@code env} of GNU can undo that. A
+     * program that is missing does not go through it, so that the failure is ours to report.
+     */
+    private static List<String> withQuitUnblocked(List<String> words) {
+        String program = words.get(0);
+        boolean possible = !program.contains("=")
+                && isOnPath(program)
+                && exitStatusOf(throughEnv(List.of("true"))).equals(Optional.of(0));
+        return possible ? throughEnv(words) : words;
+    }
+
+    private static List<String> throughEnv(List<String> words) {
+        return Stream.concat(UNBLOCK_QUIT.stream(), words.stream()).toList();
+    }
+
+    private static boolean isOnPath(String program) {
+        Stream<File> candidates = program.contains("/")
+                ? Stream.of(new File(program))
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                        .map(directory -> new File(directory, program));
+        return candidates.anyMatch(file -> file.isFile() && file.canExecute());
+    }
+
     /** Java encodes arguments by the locale. Under that of cron, all characters beyond ASCII would become question marks. */
     private static List<String> inAnyLocale(List<String> words) {
         boolean isAscii = words.stream().flatMapToInt(String::chars).allMatch(c -> c < 0x80);
-        return isAscii || !Files.isExecutable(Path.of("/bin/sh"))
+        return isAscii || !Files.isExecutable(Path.of(SHELL))
                 ? words
                 : Stream.concat(
-                                Stream.of("/bin/sh", "-c", UNESCAPE, "kvorum"),
+                                Stream.of(SHELL, "-c", UNESCAPE, "kvorum"),
                                 words.stream().map(ChildProcess::escaped))
                         .toList();
     }
@@ -59,24 +85,28 @@ final class ChildProcess {
         return ascii.toString();
     }
 
-    /** Completes with the exit status. */
-    CompletableFuture<Integer> exit() {
-        return process.onExit().thenApply(Process::exitValue);
+    /** Java itself can send only SIGTERM and SIGKILL. Where there is no shell, SIGTERM stands in for the signals that end a job. */
+    static void send(Signal signal, List<ProcessHandle> receivers) {
+        if (receivers.isEmpty()) {
+            return;
+        }
+        List<String> kill = new ArrayList<>(List.of(SHELL, "-c", "kill -" + signal.number() + " \"$@\"", "kill"));
+        receivers.forEach(process -> kill.add(Long.toString(process.pid())));
+        if (exitStatusOf(kill).isEmpty() && signal.terminates()) {
+            receivers.forEach(ProcessHandle::destroy);
+        }
     }
 
-    /** Sends SIGTERM to the command and its descendants, and SIGKILL to those that are left after so long. */
-    void end(Duration grace) {
-        // Listed first, because a process whose parent has ended is no descendant any more.
-        List<ProcessHandle> family = family(process.toHandle()).toList();
-        family.forEach(ProcessHandle::destroy);
-        CompletableFuture.allOf(family.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-        List<ProcessHandle> left = family.stream().flatMap(ChildProcess::family).toList();
-        left.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private static Stream<ProcessHandle> family(ProcessHandle parent) {
-        return parent.isAlive() ? Stream.concat(Stream.of(parent), parent.descendants()) : Stream.empty();
+    /** Runs a tool without output; empty when it cannot be started. */
+    private static Optional<Integer> exitStatusOf(List<String> tool) {
+        try {
+            Process process = new ProcessBuilder(tool)
+                    .redirectOutput(Redirect.DISCARD)
+                    .redirectError(Redirect.DISCARD)
+                    .start();
+            return Optional.of(process.onExit().join().exitValue());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 }

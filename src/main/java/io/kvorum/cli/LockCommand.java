@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +35,16 @@ import picocli.CommandLine.Spec;
         description = {
             "Run a command while holding a lock.",
             "The command finds the fencing token in " + LockCommand.TOKEN + ", and is ended when the lock is lost."
-                    + " Its exit status is passed on; 4 also says that somebody else holds the lock."
+                    + " Signals are passed on to it. The lock is held until its background jobs have ended too."
+        },
+        exitCodeList = {
+            "any:that of the command, which may also be one of the following",
+            "1:the lock was lost and the command ended, or the node refused",
+            "2:the command line cannot be understood",
+            "4:somebody else held the lock until the end of the wait",
+            "5:the cluster could not help until the end of the wait",
+            "127:the command could not be started",
+            "128+N:signal N ended the wait or the command"
         },
         footer = {
             "%nThe command does not get KVORUM_TOKEN. If it needs the account too, use KVORUM_TOKEN_FILE.",
@@ -74,7 +84,7 @@ final class LockCommand extends ClientCommand {
     @Option(
             names = "--kill-after",
             paramLabel = "TIME",
-            description = "From SIGTERM to SIGKILL, when the command must end (default 10s).")
+            description = "From the signal that tells the command to end until SIGKILL (default 10s).")
     private String killAfter = "10s";
 
     @Option(
@@ -94,14 +104,17 @@ final class LockCommand extends ClientCommand {
         checkWords();
         Duration grace = time("--kill-after", killAfter);
         LockOptions options = options(grace);
-        try (DelayedExit exit = new DelayedExit()) {
+        try (CaughtSignals signals = new CaughtSignals(clock)) {
             status = ask(target().options(console()), (session, nodes) -> {
                 KvSharedData shared = KvSharedData.create(session.vertx(), KvClient.http(session.vertx(), nodes));
-                KvLock lock = acquire(session, shared, options, exit);
+                Optional<KvLock> lock = acquire(session, shared, options, signals);
+                if (lock.isEmpty()) {
+                    return signals.peek().orElseThrow().exitStatus();
+                }
                 try {
-                    return exit.signalled().isDone() ? Exit.ERROR : run(lock, grace, exit);
+                    return run(lock.get(), grace, signals);
                 } finally {
-                    release(session, lock);
+                    release(session, lock.get());
                 }
             });
         }
@@ -160,14 +173,18 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private KvLock acquire(Session session, KvSharedData shared, LockOptions options, DelayedExit exit) {
+    /** Empty when a signal has ended the wait. */
+    private Optional<KvLock> acquire(Session session, KvSharedData shared, LockOptions options, CaughtSignals signals) {
         long startNanos = clock.nanoTime();
         Duration step = Duration.ZERO;
         Class<?> told = null;
         while (true) {
             try {
-                return session.await(shared.lock(name, options.maxWait(step)));
+                return Optional.of(session.await(shared.lock(name, options.maxWait(step))));
             } catch (LockHeldException | UnavailableException | UnknownOutcomeException e) {
+                if (signals.peek().isPresent()) {
+                    return Optional.empty();
+                }
                 Duration left = options.maxWait().minusNanos(clock.nanoTime() - startNanos);
                 // If no node answers from the start, the address is most likely wrong, and a wait without a limit would
                 // never end.
@@ -175,7 +192,7 @@ final class LockCommand extends ClientCommand {
                         && told == null
                         && e instanceof UnavailableException silence
                         && silence.status() == 0;
-                if (hopeless || left.isNegative() || exit.signalled().isDone()) {
+                if (hopeless || left.isNegative()) {
                     throw e instanceof LockHeldException
                             ? new CliException(Exit.CONFLICT, "lock_held", e.getMessage())
                             : e;
@@ -192,19 +209,22 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private int run(KvLock lock, Duration grace, DelayedExit exit) {
+    private int run(KvLock lock, Duration grace, CaughtSignals signals) {
         CompletableFuture<String> lost = lock.lost().toCompletionStage().toCompletableFuture();
-        ChildProcess child = ChildProcess.start(words, Map.of(TOKEN, Long.toString(lock.token())));
-        CompletableFuture.anyOf(child.exit(), lost, exit.signalled()).join();
-        child.end(grace);
-        int childStatus = child.exit().join();
+        int commandStatus;
+        try (Job job = new Job(signals, grace, clock, console()::tell)) {
+            commandStatus = job.run(words, Map.of(TOKEN, Long.toString(lock.token())), lost);
+        }
+        if (signals.termination().isPresent()) {
+            return signals.termination().orElseThrow().exitStatus();
+        }
         if (!lock.isHeld()) {
             throw new CliException(
                     Exit.ERROR,
                     "lock_lost",
                     "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
         }
-        return childStatus;
+        return commandStatus;
     }
 
     /** The work is done by now, so a failure here does not change the exit status. */

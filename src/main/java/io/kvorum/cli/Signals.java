@@ -3,15 +3,20 @@ package io.kvorum.cli;
 import java.io.File;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SIGTERM, SIGINT and SIGHUP as calls. The JVM's own answer to them, shutdown hooks, knows neither an exit status of our choice
+ * Signals as calls. The JVM's own answer to them, shutdown hooks, knows neither an exit status of our choice
  * nor a second signal; {@code sun.misc.Signal} does, and is reached by reflection because it is no part of Java SE.
  */
 final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
+
+    /** @param undo gives the signal back to the handler that it had before */
+    record Registration(int number, Runnable undo) {}
 
     private Signals() {}
 
@@ -34,15 +39,56 @@ final class Signals {
 
     private static void handle(String name, Runnable handler) {
         try {
-            tryToHandle(name, handler);
+            install(signal(name), proxy(name, handler));
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
             LOG.warn("SIG{} cannot be handled here; it will end the node without a clean shutdown", name, e);
         }
     }
 
-    private static void tryToHandle(String name, Runnable handler) throws ReflectiveOperationException {
-        Class<?> signal = Class.forName("sun.misc.Signal");
-        Class<?> signalHandler = Class.forName("sun.misc.SignalHandler");
+    /**
+     * Passes the number of a signal to the handler each time it comes, on a thread of the JVM's.
+     *
+     * @return empty when this system has no such signal, or this process was started to ignore it, which its children shall inherit
+     */
+    static Optional<Registration> register(String name, IntConsumer handler) {
+        try {
+            Object signal = signal(name);
+            int number = (int) signal.getClass().getMethod("getNumber").invoke(signal);
+            Object before = install(signal, proxy(name, () -> handler.accept(number)));
+            if (before == handlerType().getField("SIG_IGN").get(null)) {
+                install(signal, before);
+                return Optional.empty();
+            }
+            return Optional.of(new Registration(number, () -> restore(signal, before)));
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void restore(Object signal, Object handler) {
+        try {
+            install(signal, handler);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("The handler of " + signal + " could be set, but not put back", e);
+        }
+    }
+
+    private static Object signal(String name) throws ReflectiveOperationException {
+        return Class.forName("sun.misc.Signal").getConstructor(String.class).newInstance(name);
+    }
+
+    private static Class<?> handlerType() throws ClassNotFoundException {
+        return Class.forName("sun.misc.SignalHandler");
+    }
+
+    /** Returns the handler that the signal had before. */
+    private static Object install(Object signal, Object handler) throws ReflectiveOperationException {
+        return signal.getClass()
+                .getMethod("handle", signal.getClass(), handlerType())
+                .invoke(null, signal, handler);
+    }
+
+    private static Object proxy(String name, Runnable handler) throws ClassNotFoundException {
         InvocationHandler invocation = (proxy, method, arguments) -> switch (method.getName()) {
             case "handle" -> {
                 handler.run();
@@ -52,9 +98,6 @@ final class Signals {
             case "equals" -> proxy == arguments[0];
             default -> "handler of SIG" + name;
         };
-        Object proxy =
-                Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {signalHandler}, invocation);
-        signal.getMethod("handle", signal, signalHandler)
-                .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+        return Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handlerType()}, invocation);
     }
 }

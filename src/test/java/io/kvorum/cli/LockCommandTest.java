@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import static io.kvorum.testing.Futures.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.PutOptions;
@@ -12,6 +13,9 @@ import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.OneNode;
 import io.kvorum.version.Value;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +137,46 @@ class LockCommandTest extends CliTest {
         // Where nobody reaps orphans, a dead one still counts as alive. But it has no program any more.
         Awaitility.await().until(() -> grandchild.info().command().isEmpty());
         assertThat(isTaken("e")).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void the_lock_is_held_for_a_background_job_but_not_for_daemons() throws Exception {
+        String script = "until_exists='until [ -e \"$0\" ]; do sleep 0.05; done';"
+                + " (setsid sh -c \"$until_exists\" \"$0.end\" & nohup sh -c \"$until_exists\" \"$0.end\" &) > /dev/null 2>&1;"
+                + " (sh -c \"$until_exists\" \"$0.go\"; echo done > \"$0\") & exit 7";
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Console console = Console.of(InputStream.nullInputStream(), OutputStream.nullOutputStream(), err, Map.of());
+        CompletableFuture<Integer> ended = CompletableFuture.supplyAsync(() -> Main.create(serverArgs -> 0)
+                .run(console, "lock", "k", "--server", NODE.address(), "--", "sh", "-c", script, file()));
+        try {
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> ended.isDone() || err.toString(UTF_8).contains("left running"));
+            assertThat(isTaken("k")).isTrue();
+            Files.writeString(Path.of(file() + ".go"), "");
+            assertThat(ended.get(1, TimeUnit.MINUTES)).isEqualTo(7);
+            assertThat(Path.of(file())).hasContent("done");
+            assertThat(isTaken("k")).isFalse();
+        } finally {
+            Files.writeString(Path.of(file() + ".go"), "");
+            ProcessHandle.allProcesses()
+                    .filter(process -> process.info().commandLine().orElse("").contains(file()))
+                    .forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void it_waits_for_the_voters_of_a_new_cluster() {
+        node.failWith(FailureCode.VOTERS_UNAVAILABLE);
+        CompletableFuture<Outcome> waiting =
+                CompletableFuture.supplyAsync(() -> lock("l --wait 1m --server " + node.endpoint() + " --", "true"));
+        int before = node.requests().size();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> waiting.isDone() || node.requests().size() > before + 5);
+        node.failWith(FailureCode.NEEDS_LWW);
+        assertThat(waiting.join().err()).contains("Waiting: ", "needs_lww");
     }
 
     @Test
