@@ -6,15 +6,12 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
 import io.kvorum.runtime.SystemClock;
-import io.kvorum.version.Expiry;
-import io.kvorum.version.ExpiryText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -23,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -148,20 +146,7 @@ final class LockCommand extends ClientCommand {
     }
 
     private Duration time(String option, String text) {
-        if (text.strip().matches("(?i)0+ *(ms|[smhd])?")) {
-            return Duration.ZERO;
-        }
-        String expected =
-                option + " must be a time like 500ms, 90s, 10m or 24h, or a number of seconds, found \"" + text + "\"";
-        try {
-            Expiry time = ExpiryText.ttl(option, text);
-            if (time.equals(Expiry.NEVER)) {
-                throw usage(expected);
-            }
-            return Duration.ofMillis(time.millis());
-        } catch (KvorumException e) {
-            throw usage(expected);
-        }
+        return DurationOption.read(lockSpec.commandLine(), option, text, TimeUnit.SECONDS);
     }
 
     private static String holder() {

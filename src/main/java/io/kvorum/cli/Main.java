@@ -163,9 +163,6 @@ public final class Main {
                     .commandListHeading("%nCommands:%n")
                     .abbreviateSynopsis(true)
                     .sortOptions(false);
-            if (spec.usageMessage().exitCodeList().isEmpty()) {
-                spec.usageMessage().exitCodeList(spec.root().usageMessage().exitCodeList());
-            }
         }
         command.getSubcommands().values().forEach(Main::describe);
     }

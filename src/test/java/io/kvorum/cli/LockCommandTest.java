@@ -107,9 +107,11 @@ class LockCommandTest extends CliTest {
     void nothing_runs_while_somebody_else_holds_the_lock() {
         KvLock held =
                 await(KvSharedData.create(NODE.vertx(), NODE.client()).lock("c", LockOptions.DEFAULT.holder("Ada")));
-        assertThat(lock("c --wait 0 --", "touch", file()).failed(4, "lock_held").err())
+        assertThat(lock("c --wait PT0S --", "touch", file())
+                        .failed(4, "lock_held")
+                        .err())
                 .contains("held by Ada");
-        assertThat(lock("c --wait 100ms --", "touch", file()).exit()).isEqualTo(4);
+        assertThat(lock("c --wait 0m0.1s --", "touch", file()).exit()).isEqualTo(4);
         assertThat(files).isEmptyDirectory();
         await(held.unlock());
     }
