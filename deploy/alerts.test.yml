@@ -202,6 +202,10 @@ tests:
         values: 1209900-60x20
       - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv1", file="tls.authoritiesFile"}
         values: +Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf
+      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv2", file="tls.certificateFile"}
+        values: 22140-60x20
+      - series: kvorum_tls_expiring{job="kvorum", instance="kv2", file="tls.certificateFile"}
+        values: 0x9 1x10
       - series: kvorum_files_stale{job="kvorum", instance="kv1"}
         values: 1x20
       - series: kvorum_files_stale{job="kvorum", instance="kv2"}
@@ -214,7 +218,14 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1, file: tls.certificateFile}
-            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 has less than 14 days left}
+            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 is about to expire}
+      - alertname: KvorumCertificateExpires
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kvorum, instance: kv1, file: tls.certificateFile}
+            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 is about to expire}
+          - exp_labels: {severity: warning, job: kvorum, instance: kv2, file: tls.certificateFile}
+            exp_annotations: {summary: A certificate in tls.certificateFile of kv2 is about to expire}
       - alertname: KvorumFilesStale
         eval_time: 10m
         exp_alerts:

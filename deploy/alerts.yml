@@ -96,10 +96,11 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of memory left for records"
 
       - alert: KvorumCertificateExpires
-        expr: kvorum_tls_expiry_seconds < 14 * 86400
+        # Nodes of version 0.2.0 have only the second metric.
+        expr: kvorum_tls_expiring > 0 or (kvorum_tls_expiry_seconds < 14 * 86400 unless kvorum_tls_expiring)
         labels: {severity: warning}
         annotations:
-          summary: "A certificate in {{ $labels.file }} of {{ $labels.instance }} has less than 14 days left"
+          summary: "A certificate in {{ $labels.file }} of {{ $labels.instance }} is about to expire"
 
       - alert: KvorumFilesStale
         expr: kvorum_files_stale > 0

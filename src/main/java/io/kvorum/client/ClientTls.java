@@ -3,11 +3,15 @@ package io.kvorum.client;
 import io.kvorum.runtime.NamedFile;
 import io.kvorum.tls.Identity;
 import io.kvorum.tls.Pem;
-import io.vertx.core.buffer.Buffer;
+import io.kvorum.tls.Trust;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.TrustOptions;
 import java.util.Set;
+import java.util.function.Function;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 
 /** The TLS of a client. Its files are checked at once: Vert.x would find fault with them at each request, and not name them. */
 final class ClientTls {
@@ -25,9 +29,9 @@ final class ClientTls {
         if (credentials.authorities() != null) {
             NamedFile file = NamedFile.open(
                     "The file of authorities", credentials.authorities().toString());
-            String text = file.read();
-            Pem.certificates(file, text);
-            options.setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(text)));
+            options.setTrustOptions(TrustOptions.wrap(Trust.of(Pem.certificates(file, file.read()))));
+        } else {
+            options.setTrustOptions(new JdkAuthorities());
         }
         if (credentials.certificate() != null) {
             NamedFile chain = NamedFile.open(
@@ -38,5 +42,23 @@ final class ClientTls {
                     Identity.read(chain, chain.read(), key, key.read()).keyManagers()));
         }
         return options;
+    }
+
+    /** Reads them when Vert.x prepares the first TLS connection, so that a client of plain HTTP does not pay for it. */
+    private static final class JdkAuthorities implements TrustOptions {
+        @Override
+        public TrustOptions copy() {
+            return this;
+        }
+
+        @Override
+        public TrustManagerFactory getTrustManagerFactory(Vertx vertx) throws Exception {
+            return TrustOptions.wrap(Trust.ofJdk()).getTrustManagerFactory(vertx);
+        }
+
+        @Override
+        public Function<String, TrustManager[]> trustManagerMapper(Vertx vertx) {
+            return serverName -> null;
+        }
     }
 }

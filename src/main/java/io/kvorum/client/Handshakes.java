@@ -1,24 +1,21 @@
 package io.kvorum.client;
 
+import static io.kvorum.tls.HandshakeFailures.has;
+
 import io.kvorum.failure.FailureCode;
+import io.kvorum.tls.HandshakeFailures;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Says why a TLS handshake failed, and what mends it. */
 final class Handshakes {
-    private static final int MOST_CAUSES = 16;
-
-    // The JDK has no types for these two.
+    /** The JDK has no type for this. */
     private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching)");
-    private static final Pattern CERTIFICATE_ALERT =
-            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
 
     private Handshakes() {}
 
@@ -29,7 +26,7 @@ final class Handshakes {
 
     /** With TLS 1.3 a client hears this only after it has sent its request, of which the node has read nothing. */
     static boolean refusedOurCertificate(Throwable failure) {
-        return failed(failure) && says(failure, CERTIFICATE_ALERT);
+        return HandshakeFailures.isCertificateAlert(failure);
     }
 
     /** The end of a sentence about the endpoint. */
@@ -37,29 +34,28 @@ final class Handshakes {
         if (has(failure, NotSslRecordException.class)) {
             return "the port does not speak TLS; use http://, or set tls.mode on the node";
         }
+        String reason = HandshakeFailures.reason(failure);
         if (has(failure, CertificateExpiredException.class)) {
-            return "the node's certificate has expired; renew it, or check this machine's clock";
+            return "the node's certificate has expired; renew it, or check this machine's clock (" + reason + ")";
         }
         if (has(failure, CertificateNotYetValidException.class)) {
-            return "the node's certificate is not valid yet; check this machine's clock";
+            return "the node's certificate is not valid yet; check this machine's clock (" + reason + ")";
         }
-        if (says(failure, WRONG_NAME)) {
+        if (WRONG_NAME.matcher(reason).find()) {
             return "the node's certificate is not for " + endpoint.host()
-                    + "; call the node by a name in its certificate, or make one that has this name";
+                    + "; call the node by a name in its certificate, or make one that has this name (" + reason + ")";
         }
         if (refusedOurCertificate(failure)) {
             return "the node refused the client's certificate; it needs one that has not expired, is for clientAuth, and comes from an authority that the node trusts";
         }
-        String root = causes(failure)
-                .map(Throwable::getMessage)
-                .filter(Objects::nonNull)
-                .reduce((outer, inner) -> inner)
-                .orElse("no reason given");
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
-            return "no authority that this client trusts vouches for the node's certificate (" + root
+            return "no authority that this client trusts vouches for the node's certificate (" + reason
                     + "); name the cluster's authority by --cacert or KvClientOptions.authorities";
         }
-        return "the TLS handshake failed (" + root + "); check that the port speaks TLS 1.2 or 1.3, else use http://";
+        if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
+            return "the node's certificate is not fit for a server (" + reason + "); give the node another";
+        }
+        return "the TLS handshake failed (" + reason + "); check that the port speaks TLS 1.2 or 1.3, else use http://";
     }
 
     /** The JDK silently keeps back a certificate whose authority the node did not ask for. The node then says that nobody called. */
@@ -75,18 +71,5 @@ final class Handshakes {
                 detail,
                 refusal.requestId().orElse(null),
                 null));
-    }
-
-    private static boolean has(Throwable failure, Class<? extends Throwable> type) {
-        return causes(failure).anyMatch(type::isInstance);
-    }
-
-    private static boolean says(Throwable failure, Pattern words) {
-        return causes(failure).anyMatch(cause -> words.matcher(String.valueOf(cause.getMessage()))
-                .find());
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES);
     }
 }

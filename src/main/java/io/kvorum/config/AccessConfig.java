@@ -22,7 +22,7 @@ public record AccessConfig(
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
             "A secret of at least 32 characters, the same on all members, by which they know each other without "
-                    + "TLS. Further lines are secrets that are still taken.");
+                    + "certificates of their own. Further lines are secrets that are still taken.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),

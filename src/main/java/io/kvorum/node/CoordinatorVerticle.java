@@ -114,12 +114,18 @@ final class CoordinatorVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
+    /** Others may lack the secret while access.required is false, or where their certificates prove who they are. */
+    private boolean needsSignature(Wire.Reply reply) {
+        return access.goesByCertificates()
+                ? !reply.isCertified()
+                : config.access().required();
+    }
+
     /** Signs the calls if there is a secret, and notes whom this node still calls. */
     private Wire guarded(Wire bare) {
-        boolean needsSignedAnswers = config.access().required() && !access.goesByCertificates();
         Wire signing = access.signatures() == null
                 ? bare
-                : new SigningWire(bare, access.signatures()::own, needsSignedAnswers, clock, entropy);
+                : new SigningWire(bare, access.signatures()::own, this::needsSignature, clock, entropy);
         return call -> {
             String receiver = call.headers().get(InternalHeaders.RECEIVER);
             if (receiver != null) {

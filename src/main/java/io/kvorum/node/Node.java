@@ -180,17 +180,13 @@ public final class Node {
         if (!files.isEmpty()) {
             filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> {
                 access.audit().closePeriod();
-                vertx.executeBlocking(Executors.callable(this::lookAtFiles));
+                files.lookInBackground();
+                if (certificates != null) {
+                    vertx.executeBlocking(Executors.callable(certificates::checkDates));
+                }
             });
         }
         return null;
-    }
-
-    private void lookAtFiles() {
-        files.look();
-        if (certificates != null) {
-            certificates.remind();
-        }
     }
 
     private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {

@@ -120,7 +120,11 @@ public final class NodeOptions {
                 httpClient(vertx, config, credentials, FORWARDS_PER_PEER),
                 credentials == null
                         ? Dialer.PLAIN
-                        : new TlsDialer(credentials, config.tls().mode() == TlsMode.OPTIONAL, clock),
+                        : new TlsDialer(
+                                credentials,
+                                config.tls().mode() == TlsMode.OPTIONAL,
+                                config.access().clusterSecretFile() != null,
+                                clock),
                 names,
                 clock,
                 scheduler);

@@ -91,7 +91,10 @@ public final class HttpWire implements Wire, AutoCloseable {
                                         .hostAddress();
                                 addresses.tryLast(target.host(), address);
                             }
-                            return response.body().map(body -> new HttpReply(response, body));
+                            boolean isCertified = dialer.isCertified(
+                                    response.request().connection(),
+                                    call.headers().get(InternalHeaders.RECEIVER));
+                            return response.body().map(body -> new HttpReply(response, body, isCertified));
                         },
                         failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
     }
@@ -159,7 +162,7 @@ public final class HttpWire implements Wire, AutoCloseable {
         return HostAndPort.create(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    private record HttpReply(HttpClientResponse response, Buffer body) implements Reply {
+    private record HttpReply(HttpClientResponse response, Buffer body, boolean isCertified) implements Reply {
         @Override
         public int status() {
             return response.statusCode();

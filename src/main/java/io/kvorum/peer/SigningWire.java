@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Signs each call with the cluster's secret, and takes only answers that are signed with it: anybody may be at a member's address. */
@@ -18,17 +19,17 @@ public final class SigningWire implements Wire {
 
     private final Wire wire;
     private final Supplier<ClusterSecret> secret;
-    private final boolean needsSignedAnswers;
+    private final Predicate<Reply> needsSignature;
     private final Clock clock;
     private final String sender;
     private long calls;
 
-    /** @param needsSignedAnswers false while others may lack the secret */
+    /** @param needsSignature false for an answer that is believed without one */
     public SigningWire(
-            Wire wire, Supplier<ClusterSecret> secret, boolean needsSignedAnswers, Clock clock, Entropy entropy) {
+            Wire wire, Supplier<ClusterSecret> secret, Predicate<Reply> needsSignature, Clock clock, Entropy entropy) {
         this.wire = wire;
         this.secret = secret;
-        this.needsSignedAnswers = needsSignedAnswers;
+        this.needsSignature = needsSignature;
         this.clock = clock;
         this.sender = Long.toHexString(entropy.nextLong());
     }
@@ -50,7 +51,7 @@ public final class SigningWire implements Wire {
                 call.contentType(),
                 call.body(),
                 call.timeoutMillis()));
-        return needsSignedAnswers ? reply.compose(came -> checked(signed, came)) : reply;
+        return reply.compose(came -> needsSignature.test(came) ? checked(signed, came) : Future.succeededFuture(came));
     }
 
     /** An unsigned refusal is quoted, but not believed to mean that nothing was done. */

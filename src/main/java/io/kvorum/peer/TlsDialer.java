@@ -12,7 +12,9 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -31,13 +33,18 @@ public final class TlsDialer implements Dialer {
 
     private final Supplier<Credentials> credentials;
     private final boolean isOptional;
+    private final boolean hasSecret;
     private final Clock clock;
     private final Map<String, Long> plainSince = new HashMap<>();
     private final Map<HttpConnection, Known> connections = new HashMap<>();
     private Credentials inForce;
 
-    /** @param isOptional whether peers without TLS are called too */
-    public TlsDialer(Supplier<Credentials> credentials, boolean isOptional, Clock clock) {
+    /**
+     * @param isOptional whether peers without TLS are called too
+     * @param hasSecret whether a peer may prove who it is by the cluster's secret; its certificate must then fit only its host
+     */
+    public TlsDialer(Supplier<Credentials> credentials, boolean isOptional, boolean hasSecret, Clock clock) {
+        this.hasSecret = hasSecret;
         this.credentials = credentials;
         this.isOptional = isOptional;
         this.clock = clock;
@@ -62,6 +69,12 @@ public final class TlsDialer implements Dialer {
     public boolean turnToTls() {
         plainSince.clear();
         return true;
+    }
+
+    @Override
+    public boolean isCertified(HttpConnection connection, String node) {
+        Known known = connections.get(connection);
+        return known != null && known.is(node);
     }
 
     private boolean isPlain(RequestOptions options) {
@@ -101,11 +114,11 @@ public final class TlsDialer implements Dialer {
         if (known.endNanos != null && clock.nanoTime() - known.endNanos >= 0) {
             return hangUp(request).transform(closed -> dial(client, options, node));
         }
-        if (!inForce.knowsNodes() || (known.node != null && (node == null || node.equals(known.node)))) {
+        if (hasSecret || !inForce.knowsNodes() || known.is(node)) {
             return Future.succeededFuture(request);
         }
         hangUp(request);
-        return Future.failedFuture(TlsFailures.ofStranger(known.node, node));
+        return Future.failedFuture(TlsFailures.ofStranger(known.subject, known.node, node));
     }
 
     private Known meet(HttpConnection connection) {
@@ -117,7 +130,9 @@ public final class TlsDialer implements Dialer {
             known.endNanos = clock.nanoTime();
             return known;
         }
-        Certified peer = inForce.certified(Certificates.ofPeer(session));
+        List<X509Certificate> chain = Certificates.ofPeer(session);
+        known.subject = chain.isEmpty() ? "" : Certificates.subject(chain.get(0));
+        Certified peer = inForce.certified(chain);
         known.node = peer != null && peer.isOfNode() ? peer.commonName() : null;
         return known;
     }
@@ -144,9 +159,15 @@ public final class TlsDialer implements Dialer {
 
     /** Of one connection. */
     private static final class Known {
+        private String subject;
         /** Whose certificate the peer showed; null for one that is no node's. */
         private String node;
         /** From when on it takes no call; null while its credentials are in force. */
         private Long endNanos;
+
+        /** @param meant null for any node */
+        boolean is(String meant) {
+            return node != null && (meant == null || meant.equals(node));
+        }
     }
 }

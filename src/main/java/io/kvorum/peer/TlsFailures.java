@@ -1,5 +1,9 @@
 package io.kvorum.peer;
 
+import static io.kvorum.tls.HandshakeFailures.has;
+import static io.kvorum.tls.HandshakeFailures.isCertificateAlert;
+import static io.kvorum.tls.HandshakeFailures.reason;
+
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.security.cert.CertPathBuilderException;
@@ -7,17 +11,10 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** What an operator has to mend when TLS with a peer fails. Each is a {@link ConnectException}, for the peer has read no call. */
 final class TlsFailures {
-    /** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
-    private static final Pattern REFUSAL =
-            Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
-
     private TlsFailures() {}
 
     /** Whether the peer answered the handshake with something else than TLS. */
@@ -49,14 +46,14 @@ final class TlsFailures {
                             + " among its subject alternative names, and the usage serverAuth",
                     failure);
         }
-        return has(failure, SSLException.class) && !isRefusal(failure)
+        return has(failure, SSLException.class) && !isCertificateAlert(failure)
                 ? unsent("the TLS handshake failed (" + reason(failure) + "): see the log of that node", failure)
                 : ofCall(failure);
     }
 
     /** Of a call that was written. In TLS 1.3 the caller hears only then that its certificate is refused. */
     static Throwable ofCall(Throwable failure) {
-        return isRefusal(failure)
+        return isCertificateAlert(failure)
                 ? unsent(
                         "it refuses this node's certificate (" + reason(failure)
                                 + "): tls.certificateFile here must be valid, and of an authority in its tls.authoritiesFile",
@@ -64,20 +61,20 @@ final class TlsFailures {
                 : failure;
     }
 
-    /** @param found whose certificate the peer has; null for one that is no node's */
-    static ConnectException ofStranger(String found, String meant) {
+    /**
+     * @param subject of the peer's certificate
+     * @param found whose certificate that is; null for one that is no node's
+     */
+    static ConnectException ofStranger(String subject, String found, String meant) {
         return unsent(
-                found == null
-                        ? "its certificate is no node's: it needs the node's id as its one common name, the usages serverAuth and clientAuth,"
-                                + " and an authority in tls.authoritiesFile"
-                        : "its certificate is that of " + found + ", not of " + meant
-                                + ": check the address, and that the common name is the node's id",
+                (found == null
+                                ? "its certificate " + subject
+                                        + " is no node's: it needs the node's id as its one common name, the usages serverAuth and"
+                                        + " clientAuth, and an authority in tls.authoritiesFile"
+                                : "its certificate is that of " + found + ", not of " + meant
+                                        + ": check the address, and that the common name is the node's id")
+                        + ". Nodes without such certificates need the same access.clusterSecretFile",
                 null);
-    }
-
-    private static boolean isRefusal(Throwable failure) {
-        return has(failure, SSLException.class)
-                && REFUSAL.matcher(reason(failure)).find();
     }
 
     private static ConnectException unsent(String why, Throwable cause) {
@@ -85,18 +82,5 @@ final class TlsFailures {
         ConnectException unsent = new ConnectException(why.replaceAll("\\p{C}", "?"));
         unsent.initCause(cause);
         return unsent;
-    }
-
-    private static boolean has(Throwable failure, Class<?> kind) {
-        return causes(failure).anyMatch(kind::isInstance);
-    }
-
-    private static String reason(Throwable failure) {
-        Throwable root = causes(failure).reduce(failure, (outer, inner) -> inner);
-        return Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 }

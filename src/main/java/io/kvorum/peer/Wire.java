@@ -46,5 +46,10 @@ public interface Wire {
 
         /** The body, null or empty without one. */
         Buffer body();
+
+        /** Whether it came from a peer that has shown the certificate of the node that was called. */
+        default boolean isCertified() {
+            return false;
+        }
     }
 }

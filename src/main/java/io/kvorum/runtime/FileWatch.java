@@ -1,7 +1,15 @@
 package io.kvorum.runtime;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +21,20 @@ import org.slf4j.LoggerFactory;
 public final class FileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
+    /** A read that outlasts so many looks is reported. */
+    private static final int PATIENT_LOOKS = 5;
+
+    private static final long IDLE_THREAD_SECONDS = 2;
+
     private final List<Watched> all = new CopyOnWriteArrayList<>();
+    private final Map<Path, NamedPipe> pipes = new ConcurrentHashMap<>();
+    /** At most one for each group of files and one for each pipe. Nothing ends a read that hangs, so they are daemons. */
+    private final Executor threads = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "kvorum-files");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     /**
      * Reads files that belong together now, and again whenever one of them has changed.
@@ -23,18 +44,39 @@ public final class FileWatch {
      * @throws IllegalArgumentException when they are of no use now
      */
     public void add(List<NamedFile> files, Consumer<List<String>> take) {
+        for (NamedFile file : files) {
+            if (file.isPipe()) {
+                LOG.info(
+                        "{} is a pipe: the node waits for its text, and keeps that until another is written",
+                        file.name());
+                pipe(file).awaitFirst();
+            }
+        }
         Watched watched = new Watched(files, take);
         watched.read();
         all.add(watched);
+    }
+
+    private NamedPipe pipe(NamedFile file) {
+        return pipes.computeIfAbsent(file.path(), path -> new NamedPipe(file, threads));
+    }
+
+    private String text(NamedFile file) {
+        return file.isPipe() ? pipe(file).latest() : file.read();
     }
 
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** To be called every second. */
-    public synchronized void look() {
-        all.forEach(Watched::look);
+    /** To be called every second. Does not block: each group of files is read on a thread of its own, so none holds up another. */
+    public void lookInBackground() {
+        all.forEach(watched -> watched.lookOn(threads));
+    }
+
+    /** One look, on the calling thread. */
+    public void look() {
+        all.forEach(watched -> watched.lookOn(Runnable::run));
     }
 
     /** How many of the things that are watched are not as their files say. Does not block. */
@@ -42,9 +84,12 @@ public final class FileWatch {
         return all.stream().filter(watched -> watched.reported != null).count();
     }
 
-    private static final class Watched {
+    private final class Watched {
         private final List<NamedFile> files;
         private final Consumer<List<String>> take;
+        /** The look that is under way, and those that were left out for it. */
+        private final AtomicInteger looks = new AtomicInteger();
+
         private List<String> inForce;
         private String lastFault;
         private volatile String reported;
@@ -55,7 +100,7 @@ public final class FileWatch {
         }
 
         void read() {
-            List<String> texts = files.stream().map(NamedFile::read).toList();
+            List<String> texts = files.stream().map(FileWatch.this::text).toList();
             if (!texts.equals(inForce)) {
                 take.accept(texts);
                 inForce = texts;
@@ -63,7 +108,18 @@ public final class FileWatch {
             }
         }
 
-        void look() {
+        void lookOn(Executor executor) {
+            int before = looks.getAndIncrement();
+            if (before == 0) {
+                executor.execute(this::look);
+            } else if (before == PATIENT_LOOKS) {
+                report("reading "
+                        + String.join(", ", files.stream().map(NamedFile::name).toList())
+                        + " does not end; check the file system");
+            }
+        }
+
+        private void look() {
             try {
                 read();
                 lastFault = null;
@@ -72,11 +128,17 @@ public final class FileWatch {
                 String fault = String.valueOf(e.getMessage());
                 // At the first look somebody may be halfway through a copy.
                 if (fault.equals(lastFault) && !fault.equals(reported)) {
-                    reported = fault;
-                    LOG.warn("What was read before stays in force until this is mended: {}", fault);
+                    report(fault);
                 }
                 lastFault = fault;
+            } finally {
+                looks.set(0);
             }
+        }
+
+        private void report(String fault) {
+            reported = fault;
+            LOG.warn("What was read before stays in force until this is mended: {}", fault);
         }
     }
 }

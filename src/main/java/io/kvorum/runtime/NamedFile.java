@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,15 @@ public record NamedFile(String name, Path path, boolean isSecret) {
             return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n");
         } catch (IOException e) {
             throw unreadable(e);
+        }
+    }
+
+    /** Whether it is a pipe or a device, whose reader waits until somebody writes. */
+    boolean isPipe() {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).isOther();
+        } catch (IOException leftToTheRead) {
+            return false;
         }
     }
 

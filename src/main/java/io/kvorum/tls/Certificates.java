@@ -1,6 +1,7 @@
 package io.kvorum.tls;
 
 import io.netty.util.NetUtil;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 
 /** What a certificate says, whoever vouches for it. */
 public final class Certificates {
@@ -62,15 +64,42 @@ public final class Certificates {
         }
     }
 
-    /** Whether the host is among its alternative names. For warnings only: in a handshake the JDK decides. */
-    static boolean names(X509Certificate certificate, String host) {
+    /** One that names no usage is good for a server too. */
+    static boolean hasUsageOfServer(X509Certificate certificate) {
         try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names != null
-                    && names.stream()
-                            .anyMatch(name -> means(name.get(0), name.get(1).toString(), host));
+            List<String> usage = certificate.getExtendedKeyUsage();
+            return usage == null || usage.contains(SERVER_AUTH);
         } catch (CertificateParsingException unreadable) {
             return false;
+        }
+    }
+
+    /** Whether a host is among its alternative names. */
+    static boolean hasHosts(X509Certificate certificate) {
+        return alternativeNames(certificate)
+                .anyMatch(name -> (DNS_NAME.equals(name.get(0)) || IP_ADDRESS.equals(name.get(0)))
+                        && !name.get(1).toString().isBlank());
+    }
+
+    /** Whether the host is among its alternative names. */
+    static boolean names(X509Certificate certificate, String host) {
+        return alternativeNames(certificate)
+                .anyMatch(name -> means(name.get(0), name.get(1).toString(), host));
+    }
+
+    /** Whether a node that calls this host takes the certificate: without a DNS name in it, the JDK goes by the common name. */
+    public static boolean isFor(X509Certificate certificate, String host) {
+        return names(certificate, host)
+                || (alternativeNames(certificate).noneMatch(name -> DNS_NAME.equals(name.get(0)))
+                        && host.equalsIgnoreCase(commonName(certificate)));
+    }
+
+    private static Stream<List<?>> alternativeNames(X509Certificate certificate) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return names == null ? Stream.empty() : names.stream();
+        } catch (CertificateParsingException unreadable) {
+            return Stream.empty();
         }
     }
 
@@ -81,7 +110,20 @@ public final class Certificates {
         }
         String bare = host.replaceFirst("\\.$", "");
         return DNS_NAME.equals(kind)
-                && (name.equalsIgnoreCase(bare) || name.equalsIgnoreCase(bare.replaceFirst("^[^.]+", "*")));
+                && (name.equalsIgnoreCase(bare) || name.equalsIgnoreCase(bare.replaceFirst("^[^.]+\\.", "*.")));
+    }
+
+    /** By the signature, for two authorities may have one name. */
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
+        if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
     }
 
     static Instant beginning(X509Certificate certificate) {
@@ -94,7 +136,21 @@ public final class Certificates {
 
     /** For the log, on one line. */
     static String describe(X509Certificate certificate) {
-        return certificate.getSubjectX500Principal().getName().replaceAll("\\p{C}", "?") + " (serial "
+        return subject(certificate) + " (serial "
                 + certificate.getSerialNumber().toString(16) + ")";
+    }
+
+    /** For messages, on one line. */
+    public static String subject(X509Certificate certificate) {
+        return printable(certificate.getSubjectX500Principal());
+    }
+
+    static String issuer(X509Certificate certificate) {
+        return printable(certificate.getIssuerX500Principal());
+    }
+
+    private static String printable(X500Principal principal) {
+        String name = principal.getName();
+        return name.isEmpty() ? "\"\"" : name.replaceAll("\\p{C}", "?");
     }
 }

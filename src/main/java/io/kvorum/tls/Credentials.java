@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -41,20 +43,23 @@ public final class Credentials {
 
     private final Identity identity;
     private final Authorities authorities;
+    private final SslProvider engine;
     private final SslContext server;
     private final SslContext client;
 
     Credentials(Identity identity, Authorities authorities, SslProvider engine) {
         this.identity = identity;
         this.authorities = authorities;
+        this.engine = engine;
         KeyManagerFactory keys = identity.keyManagers();
         SslContextBuilder serving =
                 engine == SslProvider.OPENSSL && identity.key().getAlgorithm().equals("RSA")
                         ? signingApart(identity)
                         : SslContextBuilder.forServer(keys);
         authorities.forCallers().ifPresent(trust -> serving.trustManager(trust).clientAuth(ClientAuth.OPTIONAL));
-        SslContextBuilder calling = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
-        authorities.forNodes().ifPresent(calling::trustManager);
+        SslContextBuilder calling = SslContextBuilder.forClient()
+                .endpointIdentificationAlgorithm("HTTPS")
+                .trustManager(authorities.forNodes());
         if (Certificates.hasUsageOfNode(identity.certificate())) {
             // One for servers only would end the handshake, where the cluster's secret may do.
             calling.keyManager(keys);
@@ -98,6 +103,24 @@ public final class Credentials {
         return authorities;
     }
 
+    /** The same, without trust in the authorities that have expired by now. */
+    Credentials at(Instant now) {
+        return authorities.isCurrent(now)
+                ? this
+                : new Credentials(
+                        identity, new Authorities(authorities.ofCluster(), authorities.ofClients(), now), engine);
+    }
+
+    /** The node's own certificate, for the log. */
+    public String describeOwn() {
+        return Certificates.describe(identity.certificate());
+    }
+
+    /** Whether callers are asked for certificates, but not for those with Ed25519 keys. Netty cannot make BoringSSL ask for them. */
+    public boolean overlooksEd25519() {
+        return engine == SslProvider.OPENSSL && authorities.forCallers().isPresent();
+    }
+
     /** For connections that come in. */
     public SslContext server() {
         return server;
@@ -110,6 +133,11 @@ public final class Credentials {
     /** What a caller's chain says; null when it is empty or no authority vouches for it now. */
     public Certified certified(List<X509Certificate> chain) {
         return authorities.certified(chain);
+    }
+
+    /** The subject of a caller's chain and why no authority vouches for it now; empty when one does. */
+    public Optional<String> refusal(List<X509Certificate> chain) {
+        return authorities.refusalOfCaller(chain).map(why -> Certificates.describe(chain.get(0)) + ": " + why);
     }
 
     /** Whether certificates say which node somebody is. */

@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 
@@ -49,20 +50,30 @@ public final class Identity {
                 && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) {
             throw keyFile.unusable("nodes and browsers do not take its curve; make a key of P-256, P-384 or RSA");
         }
-        return new Identity(chainOf(own, all), key);
+        List<X509Certificate> latestFirst = all.stream()
+                .sorted(Comparator.comparing(Certificates::end).reversed())
+                .toList();
+        return new Identity(chainOf(own, latestFirst), key);
     }
 
+    /** An authority may be there several times. Of renewals the latest is taken; one that another root has cross-signed is added. */
     private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> all) {
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         for (int i = 0; i < chain.size(); i++) {
-            X509Certificate last = chain.get(i);
-            all.stream()
-                    .filter(next -> !chain.contains(next)
-                            && next.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-                    .findFirst()
-                    .ifPresent(chain::add);
+            for (X509Certificate next : all) {
+                if (Certificates.isSignedBy(chain.get(i), next)
+                        && chain.stream().noneMatch(link -> isSameButForDates(link, next))) {
+                    chain.add(next);
+                }
+            }
         }
         return List.copyOf(chain);
+    }
+
+    private static boolean isSameButForDates(X509Certificate one, X509Certificate other) {
+        return one.getPublicKey().equals(other.getPublicKey())
+                && one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+                && one.getIssuerX500Principal().equals(other.getIssuerX500Principal());
     }
 
     private static byte[] signed(PrivateKey key, NamedFile file) {

@@ -1,6 +1,5 @@
 package io.kvorum.tls;
 
-import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsConfig;
 import io.kvorum.port.Clock;
@@ -12,6 +11,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +40,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private final List<NamedFile> files;
     private volatile Credentials inForce;
     private Instant warnedAt = Instant.MIN;
+    private List<String> warned = List.of();
 
     /** @param renewed is told what is in force after each change */
     public NodeCertificates(KvorumConfig config, Clock clock, Consumer<String> renewed) {
@@ -68,19 +69,24 @@ public final class NodeCertificates implements Supplier<Credentials> {
     public void watch(FileWatch watch, SslProvider engine, MeterRegistry meters) {
         watch.add(files, texts -> take(texts, engine));
         for (NamedFile file : held().keySet()) {
-            show(meters, file.name(), () -> secondsLeft(file));
+            show(meters, file.name(), () -> secondsLeft(file), () -> expiring(file));
         }
     }
 
     /** For a node without TLS, where nothing expires: every metric that an alarm names is there from the start. */
     public static void showNone(MeterRegistry meters) {
-        show(meters, "none", () -> Double.POSITIVE_INFINITY);
+        show(meters, "none", () -> Double.POSITIVE_INFINITY, () -> 0);
     }
 
-    private static void show(MeterRegistry meters, String file, Supplier<Number> secondsLeft) {
+    private static void show(
+            MeterRegistry meters, String file, Supplier<Number> secondsLeft, Supplier<Number> expiring) {
         Gauge.builder("kvorum.tls.expiry", secondsLeft)
                 .description("Time until the first certificate of a file expires")
                 .baseUnit("seconds")
+                .tag("file", file)
+                .register(meters);
+        Gauge.builder("kvorum.tls.expiring", expiring)
+                .description("Certificates of a file that have expired, or are due for renewal")
                 .tag("file", file)
                 .register(meters);
     }
@@ -92,15 +98,14 @@ public final class NodeCertificates implements Supplier<Credentials> {
 
     private synchronized void take(List<String> texts, SslProvider engine) {
         Identity identity = Identity.read(certificateFile, texts.get(0), keyFile, texts.get(1));
+        Authorities authorities =
+                new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts), now());
+        CertificateFaults faults = new CertificateFaults(config, identity, authorities);
         Credentials before = inForce;
-        if (before != null && !identity.certificate().equals(before.identity().certificate())) {
-            // One from a clock that is ahead is taken at a later look.
-            CertificateWarnings.whyNotValid(identity.certificate(), now()).ifPresent(fault -> {
-                throw certificateFile.unusable("the new certificate " + fault);
-            });
+        if (before != null) {
+            requireNoWorse(identity, faults, before);
         }
-        inForce = new Credentials(
-                identity, new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts)), engine);
+        inForce = new Credentials(identity, authorities, engine);
         if (before == null) {
             LOG.info(
                     "TLS is {}, by {}: {}",
@@ -110,31 +115,57 @@ public final class NodeCertificates implements Supplier<Credentials> {
         } else {
             renewed.accept(description());
         }
-        CertificateWarnings.ofOwn(inForce, config.node().id(), advertisedHost()).forEach(LOG::warn);
+        faults.all()
+                .forEach(fault -> LOG.warn(
+                        "Others may refuse the certificate {} in tls.certificateFile: {}",
+                        inForce.describeOwn(),
+                        fault));
         warnedAt = Instant.MIN;
-        remind();
+        checkDates();
+    }
+
+    /** What is refused here is judged again at each look: it may become valid, or the certificate in force may expire. */
+    private void requireNoWorse(Identity next, CertificateFaults faults, Credentials before) {
+        X509Certificate old = before.identity().certificate();
+        boolean isRenewal = !next.certificate().equals(old);
+        if (isRenewal) {
+            CertificateWarnings.whyNotValid(next.certificate(), now()).ifPresent(fault -> {
+                throw certificateFile.unusable("the new certificate " + fault);
+            });
+        }
+        List<String> worse = faults.beyond(new CertificateFaults(config, before.identity(), before.authorities()));
+        if (worse.isEmpty() || CertificateWarnings.whyNotValid(old, now()).isPresent()) {
+            return;
+        }
+        throw certificateFile.unusable((isRenewal ? "the new certificate " : "with the changed files the certificate ")
+                + Certificates.describe(next.certificate()) + " would be refused: " + String.join("; ", worse));
     }
 
     private List<X509Certificate> authorities(NamedFile file, List<String> texts) {
         return file == null ? List.of() : Pem.certificates(file, texts.get(files.indexOf(file)));
     }
 
-    /** Null for a node that listens everywhere and does not say where it is called. */
-    private String advertisedHost() {
-        String address = config.http().advertisedAddress(HttpConfig.NO_PORT);
-        String host = address.substring(0, address.lastIndexOf(':'));
-        return host.matches("[\\[0.:\\]]+") ? null : host;
+    /**
+     * Ends the trust in authorities that have expired, and warns of certificates that expire soon: when there is news, else once a
+     * day. To be called every second.
+     */
+    public synchronized void checkDates() {
+        Instant now = now();
+        inForce = inForce.at(now);
+        List<String> warnings = new ArrayList<>();
+        held().forEach((file, certificates) -> certificates.forEach(certificate ->
+                CertificateWarnings.ofTime(file, certificate, now).ifPresent(warnings::add)));
+        if (!warnings.equals(warned) || !now.isBefore(warnedAt.plus(REMINDER))) {
+            warned = warnings;
+            warnedAt = now;
+            warnings.forEach(LOG::warn);
+        }
     }
 
-    /** Warns of certificates that expire soon, once a day however often it is called. */
-    public synchronized void remind() {
-        Instant now = now();
-        if (now.isBefore(warnedAt.plus(REMINDER))) {
-            return;
-        }
-        warnedAt = now;
-        held().forEach((file, certificates) -> certificates.forEach(certificate ->
-                CertificateWarnings.ofTime(file, certificate, now).ifPresent(LOG::warn)));
+    private long expiring(NamedFile file) {
+        return held().get(file).stream()
+                .filter(certificate -> CertificateWarnings.isExpiring(certificate, now()))
+                .count();
     }
 
     private long secondsLeft(NamedFile file) {

@@ -69,6 +69,10 @@ public final class Pem {
         if (key.label.startsWith("ENCRYPTED") || key.body.contains("Proc-Type:")) {
             throw file.unusable("the key is encrypted. Take the passphrase off with: openssl pkey -in FILE -out NEW");
         }
+        if (isEdDsa(key)) {
+            throw file.unusable(
+                    "its key is Ed25519 or Ed448, which nodes do not take; make one of P-256, P-384 or RSA");
+        }
         try {
             return switch (key.label) {
                 case "RSA " + KEY ->
@@ -80,6 +84,15 @@ public final class Pem {
         } catch (GeneralSecurityException | RuntimeException unreadable) {
             // Without the cause: a parser may quote what it read.
             throw file.unusable("its " + key.label + " is damaged, or of another kind than P-256, P-384 and RSA");
+        }
+    }
+
+    private static boolean isEdDsa(Block key) {
+        try {
+            KeyFactory.getInstance("EdDSA").generatePrivate(new PKCS8EncodedKeySpec(key.bytes()));
+            return true;
+        } catch (GeneralSecurityException | RuntimeException otherKind) {
+            return false;
         }
     }
 

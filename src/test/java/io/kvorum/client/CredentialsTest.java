@@ -119,6 +119,7 @@ class CredentialsTest {
         isNotSent(
                 tls(new TestAuthority(directory.resolve("other")).node("node1"), "TLSv1.3"),
                 "no authority",
+                "CN=node1",
                 "--cacert");
         isNotSent(
                 tls(authority.node("far", node -> node.addSanDnsName("far.invalid")), "TLSv1.3"),

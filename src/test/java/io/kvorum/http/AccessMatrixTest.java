@@ -21,7 +21,6 @@ import io.kvorum.testing.SignedHeaders;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
-import io.netty.pkitesting.CertificateBuilder;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
@@ -125,7 +124,8 @@ class AccessMatrixTest {
             for (String caller : rows().get(0).statuses().keySet()) {
                 TestAuthority.Issued shown = NODES.containsKey(caller)
                         ? (caller.equals("foreign") ? other : own)
-                                .issue(caller, NODES.get(caller), CertificateBuilder::addExtendedKeyUsageServerAuth)
+                                .issue(caller, NODES.get(caller), builder -> builder.addExtendedKeyUsageServerAuth()
+                                        .addSanDnsName("localhost"))
                         : null;
                 assertColumn(nodes, caller, caller, own.context(shown).getSocketFactory());
             }

@@ -45,7 +45,7 @@ class SigningWireTest {
         return new SigningWire(
                         call -> Future.succeededFuture(onTheWay.apply(honest(call))),
                         () -> SECRETS.get(0),
-                        needsSigned,
+                        reply -> needsSigned,
                         new ManualClock(),
                         new SecureEntropy())
                 .call(CALL)

@@ -16,7 +16,6 @@ import io.kvorum.tls.Credentials;
 import io.kvorum.tls.PeerEngines;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.pkitesting.CertificateBuilder;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,6 +33,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class TlsDialerTest {
     private TlsFiles own;
     private TlsServer peer;
     private HttpWire wire;
+    private boolean hasSecret;
     private volatile Channel latest;
 
     @BeforeEach
@@ -82,13 +85,17 @@ class TlsDialerTest {
         wire = new HttpWire(
                 client,
                 client,
-                new TlsDialer(own.certificates, mode.equals("optional"), own.clock),
+                new TlsDialer(own.certificates, mode.equals("optional"), hasSecret, own.clock),
                 (name, found, failed) -> found.accept(List.of("127.0.0.1")),
                 own.clock,
                 new VertxScheduler(vertx, loop, new SystemClock()));
     }
 
     private Future<String> call(String host, String node) {
+        return reply(host, node).map(reply -> reply.body().toString());
+    }
+
+    private Future<Wire.Reply> reply(String host, String node) {
         Wire.Call call = new Wire.Call(
                 "GET",
                 host + ":" + peer.port(),
@@ -97,9 +104,8 @@ class TlsDialerTest {
                 null,
                 null,
                 30_000);
-        Promise<String> answer = Promise.promise();
-        loop.runOnContext(
-                now -> wire.call(call).map(reply -> reply.body().toString()).onComplete(answer));
+        Promise<Wire.Reply> answer = Promise.promise();
+        loop.runOnContext(now -> wire.call(call).onComplete(answer));
         return answer.future();
     }
 
@@ -201,13 +207,47 @@ class TlsDialerTest {
         start("required", authority.node("node2"));
         await(call());
 
-        authority.issue("node1", "renewed", CertificateBuilder::addExtendedKeyUsageServerAuth);
+        Issued renewed = authority.node("node1");
         own.watch.look();
-        assertThat(await(call())).isEqualTo("node renewed");
+        await(call());
+        assertThat(peer.handshakes("ok")).isEqualTo(2);
 
-        Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
+        TestAuthority next = new TestAuthority(directory.resolve("next"));
+        Issued ofNext = next.node("node1");
+        Files.writeString(authority.file(), Files.readString(next.file()));
+        Files.writeString(renewed.certificate(), Files.readString(ofNext.certificate()));
+        Files.writeString(renewed.key(), Files.readString(ofNext.key()));
         own.watch.look();
         peer.requests.set(0);
-        assertUnsent(call(), "not trusted");
+        assertUnsent(call(), "not trusted", "CN=node2");
+    }
+
+    @Test
+    void a_host_may_have_an_underscore_and_must_stand_in_the_certificate_all_the_same() throws IOException {
+        byte[] names = new GeneralNames(new GeneralName[] {
+                    new GeneralName(GeneralName.dNSName, "kv_2"),
+                    new GeneralName(GeneralName.dNSName, "*.shop_net.test")
+                })
+                .getEncoded();
+        start(
+                "required",
+                authority.node(
+                        "node2",
+                        builder -> builder.addExtensionOctetString(
+                                Extension.subjectAlternativeName.getId(), false, names)));
+
+        assertUnsent(call("kv_3", "node2"), "needs kv_3 among", "CN=node2");
+        assertThat(await(call("kv_2", "node2"))).isEqualTo("node node1");
+        assertThat(await(call("kv2.shop_net.test", "node2"))).isEqualTo("node node1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node2", "node3"})
+    void with_a_secret_any_certificate_of_the_host_gets_the_call_but_only_the_nodes_own_certifies_the_answer(
+            String name) {
+        hasSecret = true;
+        start("required", authority.node(name));
+
+        assertThat(await(reply("localhost", "node2")).isCertified()).isEqualTo(name.equals("node2"));
     }
 }

@@ -44,12 +44,12 @@ class MakeCertificatesTest {
 
     @Test
     void nodes_and_clients_get_certificates_that_a_strict_verifier_takes() throws Exception {
-        made.make("node1", "Node_2=kv2.example.,10.0.0.2,[::1]", "--client", "ann@shop");
+        made.make("node1", "Node_2=kv_2.example.,10.0.0.2,[::1]", "--client", "ann@shop");
 
         assertThat(made.certificate("Node_2").getSubjectX500Principal().getName())
                 .isEqualTo("CN=Node_2");
         assertThat(hosts("node1")).containsExactly("localhost", "127.0.0.1");
-        assertThat(hosts("Node_2")).containsExactly("kv2.example", "10.0.0.2", "0:0:0:0:0:0:0:1");
+        assertThat(hosts("Node_2")).containsExactly("kv_2.example", "10.0.0.2", "0:0:0:0:0:0:0:1");
         assertThat(made.certificate("node1").getExtendedKeyUsage()).containsExactly(SERVER, CLIENT);
         assertThat(made.certificate("client-ann@shop").getExtendedKeyUsage()).containsExactly(CLIENT);
         for (String name : List.of("ca", "node1", "Node_2", "client-ann@shop")) {

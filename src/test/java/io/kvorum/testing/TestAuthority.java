@@ -22,8 +22,13 @@ public final class TestAuthority {
 
     /** @param directory of its own, which is made */
     public TestAuthority(Path directory) {
+        this(directory, builder -> builder);
+    }
+
+    /** With whatever the test says of the authority's own certificate. */
+    public TestAuthority(Path directory, UnaryOperator<CertificateBuilder> more) {
         this.directory = directory;
-        this.root = made(() -> valid().subject("CN=Authority " + directory.getFileName())
+        this.root = made(() -> more.apply(valid().subject("CN=Authority " + directory.getFileName()))
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned());
         write("ca.pem", root.getCertificatePEM());
@@ -56,9 +61,19 @@ public final class TestAuthority {
 
     /** For a client, unless the test says more. */
     public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
+        return sign(file, commonName, builder -> more.apply(builder.addExtendedKeyUsageClientAuth()));
+    }
+
+    /** For a server on loopback, without the usage clientAuth. */
+    public Issued server(String file, String commonName) {
+        return sign(file, commonName, builder -> builder.addExtendedKeyUsageServerAuth()
+                .addSanDnsName("localhost")
+                .addSanIpAddress("127.0.0.1"));
+    }
+
+    private Issued sign(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
         X509Bundle bundle =
-                made(() -> more.apply(valid().subject("CN=" + commonName).addExtendedKeyUsageClientAuth())
-                        .buildIssuedBy(root));
+                made(() -> more.apply(valid().subject("CN=" + commonName)).buildIssuedBy(root));
         return new Issued(
                 bundle,
                 write(file + ".pem", bundle.getCertificatePEM()),
@@ -99,5 +114,10 @@ public final class TestAuthority {
         } catch (Exception e) {
             throw new IllegalStateException("The test's certificates could not be made", e);
         }
+    }
+
+    /** A key manager of the JDK shows only a certificate whose issuer is asked for. This namesake is, but has another key. */
+    public TestAuthority namesake() {
+        return new TestAuthority(directory.resolve("namesake").resolve(directory.getFileName()));
     }
 }

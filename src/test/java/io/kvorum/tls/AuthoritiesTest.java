@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.access.Certified;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ class AuthoritiesTest {
     }
 
     private static Certified judged(X509Bundle cluster, X509Bundle clients, X509Bundle caller) {
-        return new Authorities(List.of(cluster.getCertificate()), List.of(clients.getCertificate()))
+        return new Authorities(List.of(cluster.getCertificate()), List.of(clients.getCertificate()), Instant.now())
                 .certified(caller.getCertificatePathList());
     }
 
@@ -45,6 +46,22 @@ class AuthoritiesTest {
                         node("CN=a").buildIssuedBy(authority("cluster").buildSelfSigned())))
                 .as("signed by a namesake")
                 .isNull();
+    }
+
+    @Test
+    void when_all_authorities_have_expired_callers_are_still_asked_and_nobody_counts() throws Exception {
+        X509Bundle ended =
+                authority("ended").notAfter(Instant.now().minusSeconds(1)).buildSelfSigned();
+        X509Bundle caller = node("CN=a").buildIssuedBy(ended);
+        Authorities authorities = new Authorities(List.of(ended.getCertificate()), List.of(), Instant.now());
+
+        assertThat(authorities.certified(caller.getCertificatePathList())).isNull();
+        assertThat(authorities.forCallers().orElseThrow().getAcceptedIssuers()).containsExactly(ended.getCertificate());
+        assertThat(authorities
+                        .forNodes()
+                        .refusalOfServer(List.of(caller.getCertificate()))
+                        .orElseThrow())
+                .contains("its authority CN=ended", "expired at");
     }
 
     @Test

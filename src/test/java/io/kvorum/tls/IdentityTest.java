@@ -79,6 +79,46 @@ class IdentityTest {
     }
 
     @Test
+    void of_two_intermediates_with_one_name_the_signer_is_taken_and_of_its_renewals_the_latest() throws Exception {
+        X509Bundle root = authority("root").buildSelfSigned();
+        X509Bundle middle = authority("middle").buildIssuedBy(root);
+        X509Bundle namesake =
+                authority("middle").notAfter(Instant.now().plusSeconds(9_000)).buildIssuedBy(root);
+        X509Bundle earlier = authority("middle")
+                .publicKey(middle.getKeyPair().getPublic())
+                .notAfter(Instant.now().minusSeconds(1))
+                .buildIssuedBy(root);
+        X509Bundle own = valid("CN=own").buildIssuedBy(middle);
+
+        String file = own.getCertificatePEM()
+                + namesake.getCertificatePEM()
+                + earlier.getCertificatePEM()
+                + middle.getCertificatePEM();
+
+        assertThat(read(file, own.getPrivateKeyPEM()).chain())
+                .containsExactly(own.getCertificate(), middle.getCertificate());
+    }
+
+    @Test
+    void a_cross_signed_intermediate_leads_to_either_root() throws Exception {
+        X509Bundle one = authority("one").buildSelfSigned();
+        X509Bundle other = authority("other").buildSelfSigned();
+        X509Bundle middle = authority("middle").buildIssuedBy(one);
+        X509Bundle crossed =
+                authority("middle").publicKey(middle.getKeyPair().getPublic()).buildIssuedBy(other);
+        X509Bundle own = valid("CN=own").buildIssuedBy(middle);
+
+        Identity identity = read(
+                own.getCertificatePEM() + crossed.getCertificatePEM() + middle.getCertificatePEM(),
+                own.getPrivateKeyPEM());
+
+        for (X509Bundle root : List.of(one, other)) {
+            assertThat(Trust.of(List.of(root.getCertificate())).refusalOfServer(identity.chain()))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void each_mistake_is_named_without_a_word_of_the_key() throws Exception {
         X509Bundle own = authority("own").buildSelfSigned();
         String certificate = own.getCertificatePEM();
@@ -99,7 +139,7 @@ class IdentityTest {
                         .algorithm(CertificateBuilder.Algorithm.ed25519)
                         .buildSelfSigned()
                         .getPrivateKeyPEM(),
-                "another kind");
+                "Ed25519");
         refused(certificate, key + key, "2 private keys");
         refused(certificate, "\n", "empty");
         refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");

@@ -2,10 +2,13 @@ package io.kvorum.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.runtime.FileWatch;
 import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
+import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +74,9 @@ class NodeCertificatesTest {
     @Test
     void a_new_certificate_waits_until_it_is_valid() {
         TlsFiles files = read(authority.node("node1"));
-        authority.node("node1", builder -> builder.notBefore(Instant.now().plus(Duration.ofHours(1))));
+        files.clock.setWallMillis(Instant.now().minus(Duration.ofHours(2)).toEpochMilli());
+        authority.node("node1", builder -> builder.addSanDnsName("localhost")
+                .notBefore(Instant.now().minusSeconds(60)));
 
         files.watch.look();
         assertThat(files.renewals).isEmpty();
@@ -79,6 +84,107 @@ class NodeCertificatesTest {
         files.clock.advanceMillis(Duration.ofHours(2).toMillis());
         files.watch.look();
         assertThat(files.renewals).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "usage, serverAuth and clientAuth",
+        "name, must be node1",
+        "host, at localhost",
+        "signer, no valid chain",
+        "authorities, with the changed files"
+    })
+    void files_that_others_would_refuse_are_stale_until_they_are_mended(String wrong, String reason)
+            throws IOException {
+        Issued old = authority.node("node1");
+        String trusted = Files.readString(authority.file());
+        TlsFiles files = read(old);
+        switch (wrong) {
+            case "usage" -> authority.server("node1", "node1");
+            case "name" ->
+                authority.node("node1", builder -> builder.subject("CN=node2").addSanDnsName("localhost"));
+            case "host" -> authority.node("node1", builder -> builder.addSanDnsName("elsewhere"));
+            case "signer" -> {
+                Issued foreign = authority.namesake().node("node1");
+                Files.writeString(old.certificate(), Files.readString(foreign.certificate()));
+                Files.writeString(old.key(), Files.readString(foreign.key()));
+            }
+            default ->
+                Files.writeString(
+                        authority.file(), Files.readString(authority.namesake().file()));
+        }
+
+        try (LoggedLines stale = LoggedLines.of(FileWatch.class.getName())) {
+            files.watch.look();
+            files.watch.look();
+            assertThat(stale.all()).singleElement().asString().contains("would be refused", reason);
+        }
+        assertThat(files.renewals).isEmpty();
+        assertThat(files.watch.stale()).isOne();
+
+        Files.writeString(authority.file(), trusted);
+        authority.node("node1");
+        files.watch.look();
+        assertThat(files.renewals).hasSize(1);
+        assertThat(files.watch.stale()).isZero();
+    }
+
+    @Test
+    void an_unfit_certificate_is_taken_once_the_old_one_has_expired() {
+        TlsFiles files = read(forOneDay());
+        authority.server("node1", "node1");
+        files.watch.look();
+        assertThat(files.renewals).isEmpty();
+
+        files.clock.advanceMillis(Duration.ofDays(2).toMillis());
+        files.watch.look();
+
+        assertThat(files.renewals).hasSize(1);
+    }
+
+    @Test
+    void a_fault_that_the_old_certificate_has_too_holds_up_no_renewal() {
+        TlsFiles files = read(authority.server("node1", "node1"));
+
+        authority.server("node1", "node1");
+        files.watch.look();
+
+        assertThat(files.renewals).hasSize(1);
+    }
+
+    @Test
+    void with_a_secret_a_certificate_needs_neither_the_id_nor_client_auth() {
+        Path secret = TestAccounts.write(directory.resolve("secret"), "s".repeat(32));
+        TlsFiles files = read(authority.node("node1"), "access.clusterSecretFile=" + secret);
+
+        authority.server("node1", "*.example.net");
+        files.watch.look();
+
+        assertThat(files.renewals).hasSize(1);
+        assertThat(warnings()).isEmpty();
+    }
+
+    private Issued forOneDay() {
+        return authority.node("node1", builder -> builder.addSanDnsName("localhost")
+                .notBefore(Instant.now())
+                .notAfter(Instant.now().plus(Duration.ofDays(1))));
+    }
+
+    @Test
+    void a_certificate_for_one_day_is_warned_of_in_its_last_six_hours() {
+        TlsFiles files = read(forOneDay());
+        Gauge expiring = files.meters
+                .get("kvorum.tls.expiring")
+                .tag("file", "tls.certificateFile")
+                .gauge();
+
+        assertThat(warningsAfter(files, Duration.ofHours(17))).isEmpty();
+        assertThat(expiring.value()).isZero();
+        assertThat(warningsAfter(files, Duration.ofHours(2)))
+                .singleElement()
+                .asString()
+                .contains("expires at");
+        assertThat(expiring.value()).isOne();
     }
 
     @Test
@@ -99,7 +205,7 @@ class NodeCertificatesTest {
 
     private List<String> warningsAfter(TlsFiles files, Duration time) {
         files.clock.advanceMillis(time.toMillis());
-        files.certificates.remind();
+        files.certificates.checkDates();
         return warnings();
     }
 
@@ -109,7 +215,7 @@ class NodeCertificatesTest {
         read(new TestAuthority(directory.resolve("other")).node("node1"));
 
         assertThat(String.join("\n", warnings()))
-                .hasLineCount(4)
+                .hasLineCount(5)
                 .contains(
                         "at localhost (http.advertised)",
                         "must be node1",

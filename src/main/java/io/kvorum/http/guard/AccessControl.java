@@ -31,6 +31,7 @@ public final class AccessControl {
     private final Audit audit;
     private final FailedLogins failedLogins;
     private final Handovers handovers;
+    private final ClientNames clientNames = new ClientNames();
     private final Signatures signatures;
     private final Jwts jwts;
     private final MeterRegistry meters;
@@ -100,6 +101,7 @@ public final class AccessControl {
 
     private void take(Accounts now) {
         Accounts before = accounts;
+        clientNames.take(now);
         accounts = now;
         // Never back: a file that was emptied by mistake must not open the door.
         if (!now.isEmpty()) {
@@ -149,7 +151,7 @@ public final class AccessControl {
         return config.tls().isOn() && config.tls().authoritiesFile() != null;
     }
 
-    /** Whether nothing but its certificate shows who a node is. A secret is still used then, for others that ask for it. */
+    /** Whether every call between nodes has TLS, so that a member with a certificate of its own needs no secret. */
     public boolean goesByCertificates() {
         return hasAuthority() && config.tls().mode() == TlsMode.REQUIRED;
     }
@@ -207,6 +209,15 @@ public final class AccessControl {
 
     Accounts accounts() {
         return accounts;
+    }
+
+    ClientNames clientNames() {
+        return clientNames;
+    }
+
+    /** Whether a node that is no member yet must have the cluster's secret, whatever its certificate. */
+    boolean asksNewcomersForSecret() {
+        return signatures != null && config.access().required();
     }
 
     boolean hasAccounts() {

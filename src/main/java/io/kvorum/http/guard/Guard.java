@@ -23,6 +23,7 @@ public final class Guard {
     private final WebPages pages;
     private final Logins logins;
     private final Members members;
+    private final NodeProof proof;
 
     /** @param topology in force; null before the node knows it */
     public Guard(KvorumConfig config, AccessControl control, Supplier<Topology> topology, Clock clock) {
@@ -32,6 +33,7 @@ public final class Guard {
         this.pages = new WebPages(config.http());
         this.logins = new Logins(control, clock);
         this.members = new Members(config.node().id(), topology, control.handovers());
+        this.proof = new NodeProof(control, topology);
     }
 
     public AccessControl control() {
@@ -66,19 +68,29 @@ public final class Guard {
      * @param isSigned whether it has a {@link #signature}
      */
     public Caller identify(HttpServerRequest request, Need need, boolean isSigned) {
-        Certified certified = certified(request, need);
-        boolean isForNodes = need.isForNodes();
-        String node = isForNodes ? node(request, certified, isSigned) : null;
-        if (node != null) {
-            return Caller.node(node);
+        TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
+        Certified certified = certified(state, request, need);
+        String signer = isSigned ? request.getHeader(InternalHeaders.NODE) : null;
+        if (signer != null && need.isForNodes()) {
+            return Caller.node(signer);
         }
+        String objection = null;
+        if (certified != null && need.isForNodes()) {
+            objection = proof.objection(certified, state, need).orElse(null);
+            if (objection == null) {
+                return Caller.node(certified.commonName());
+            }
+        }
+        boolean isForNodesOnly = need.isForNodesOnly();
         Caller account = control.hasAccounts() ? logins.caller(request, certified, need) : null;
         if (account != null) {
+            if (isForNodesOnly && objection != null) {
+                throw account.lacks(need.right(), ", which only nodes have. " + objection);
+            }
             return account;
         }
-        boolean isForNodesOnly = isForNodes && need.isForNodesOnly();
         if (isForNodesOnly ? control.refusesUnprovenNodes() : control.refusesAnonymous()) {
-            throw need.unauthenticated(isForNodesOnly ? howToBeANode() : howToLogIn(certified));
+            throw need.unauthenticated(isForNodesOnly ? howToBeANode(objection) : howToLogIn(certified, state));
         }
         if (control.hasAccounts() || (isForNodesOnly && control.signatures() != null)) {
             control.countAnonymous();
@@ -86,8 +98,7 @@ public final class Guard {
         return Caller.ANYBODY;
     }
 
-    private Certified certified(HttpServerRequest request, Need need) {
-        TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
+    private Certified certified(TlsState state, HttpServerRequest request, Need need) {
         Certified certified = state == null ? null : state.certified();
         if (certified != null && clock.wallMillis() > certified.notAfterMillis()) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -96,24 +107,30 @@ public final class Guard {
         return certified;
     }
 
-    private String node(HttpServerRequest request, Certified certified, boolean isSigned) {
-        if (certified != null && certified.isOfNode()) {
-            return certified.commonName();
+    /** @param objection to the caller's certificate; null without one */
+    private String howToBeANode(String objection) {
+        if (objection != null) {
+            return objection;
         }
-        return isSigned && !control.goesByCertificates() ? request.getHeader(InternalHeaders.NODE) : null;
-    }
-
-    private String howToBeANode() {
         return control.hasAuthority()
-                ? "A node shows a certificate of the cluster's authority, made for a server and a client, whose common name is its id"
+                ? "A node shows a certificate of the cluster's authority, made for a server and a client, whose common name is its id."
+                        + " Else all nodes need the same access.clusterSecretFile"
                 : "Nodes know each other by access.clusterSecretFile, or by TLS with tls.authoritiesFile; both nodes must have the same";
     }
 
-    private static String howToLogIn(Certified certified) {
-        return (certified == null
-                        ? "It names no account"
-                        : "No account has the certificate's common name, " + certified.commonName())
-                + ": send a token in the header Authorization: Bearer TOKEN";
+    private static String howToLogIn(Certified certified, TlsState state) {
+        String token = "send a token in the header Authorization: Bearer TOKEN";
+        if (certified == null) {
+            return "It names no account: " + token
+                    + (state != null && state.mayHaveEd25519Certificate()
+                            ? ". A client certificate needs a key of P-256, P-384 or RSA: this node cannot ask for one of Ed25519"
+                            : "");
+        }
+        return certified.commonName() == null
+                ? "The certificate's subject, " + certified.subject()
+                        + ", has no common name or several, and an account needs exactly one: get such a certificate, or "
+                        + token
+                : "No account has the certificate's common name, " + certified.commonName() + ": " + token;
     }
 
     /** Refuses a caller who may not use the route. Whether it may have a key is asked by the route, which knows the key. */

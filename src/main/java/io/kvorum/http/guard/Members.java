@@ -27,7 +27,9 @@ final class Members {
         String named = request.getHeader(InternalHeaders.NODE);
         if (named != null && !named.equals(id)) {
             throw node.lacks(
-                    Need.OF_MEMBERS, " under another id: the common name of a node's certificate must be its node.id");
+                    Need.OF_MEMBERS,
+                    " under another id: the common name of a node's certificate must be its node.id,"
+                            + " unless all nodes have the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         // A node that knows no members yet answers nothing but that.

@@ -3,6 +3,7 @@ package io.kvorum.http.server;
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
+import io.kvorum.tls.HandshakeFailures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,6 +27,8 @@ final class Handshake extends ChannelDuplexHandler {
     private static final byte HELLO = 22;
     /** What comes while a step waits for its turn piles up in memory. Beyond this it stays in the socket. */
     private static final int MOST_BYTES = 32 * 1024;
+
+    private static final String REFUSED_CERTIFICATE = "this node refuses the certificate ";
 
     private final TlsPort port;
     private final InetAddress from;
@@ -99,15 +102,28 @@ final class Handshake extends ChannelDuplexHandler {
             if (result.isSuccess()) {
                 admit();
             } else {
-                refuse(
-                        TlsPort.Refusal.FAILED,
-                        String.valueOf(
-                                result.cause() instanceof NotSslRecordException
-                                        ? "what came is not TLS"
-                                        : result.cause().getMessage()));
+                refuse(TlsPort.Refusal.FAILED, reason(result.cause()));
             }
         });
         context.pipeline().addAfter(context.name(), null, tls);
+    }
+
+    private String reason(Throwable failure) {
+        if (failure instanceof NotSslRecordException) {
+            return "what came is not TLS";
+        }
+        String reason = HandshakeFailures.reason(failure);
+        if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
+            return REFUSED_CERTIFICATE + reason;
+        }
+        if (HandshakeFailures.isUnencryptedAlert(failure)) {
+            return "the caller broke off as OpenSSL does when it refuses this node's certificate "
+                    + credentials.get().describeOwn() + ": " + reason;
+        }
+        return HandshakeFailures.isCertificateAlert(failure)
+                ? "the caller refuses this node's certificate "
+                        + credentials.get().describeOwn() + ": " + reason
+                : reason;
     }
 
     private void compute(Runnable step) {
@@ -127,7 +143,10 @@ final class Handshake extends ChannelDuplexHandler {
         TlsState state = new TlsState(chain, credentials);
         if (!chain.isEmpty() && state.certified() == null) {
             // The engine does not look at the certificate of a session that is resumed.
-            refuse(TlsPort.Refusal.FAILED, "the certificate has expired, or its authority was removed");
+            refuse(
+                    TlsPort.Refusal.FAILED,
+                    REFUSED_CERTIFICATE
+                            + credentials.get().refusal(chain).orElse("was checked while the authorities changed"));
         }
         if (!end()) {
             return;

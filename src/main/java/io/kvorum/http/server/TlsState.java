@@ -1,6 +1,7 @@
 package io.kvorum.http.server;
 
 import io.kvorum.access.Certified;
+import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -44,5 +45,15 @@ public final class TlsState {
             judgedBy = inForce;
         }
         return certified;
+    }
+
+    /** Whether the caller's certificate would do for a server at this host. */
+    public boolean isCertificateFor(String host) {
+        return !chain.isEmpty() && Certificates.isFor(chain.get(0), host);
+    }
+
+    /** Whether the caller showed no certificate, and could not have shown one with an Ed25519 key. */
+    public boolean mayHaveEd25519Certificate() {
+        return chain.isEmpty() && credentials.get().overlooksEd25519();
     }
 }

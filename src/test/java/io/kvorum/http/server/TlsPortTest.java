@@ -18,13 +18,18 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,11 +179,80 @@ class TlsPortTest {
         ask(kept, "");
         assertThat(ask(tls(shop, protocol), "")).as("resumed").isEqualTo("client shop");
 
-        Files.writeString(authority.file(), Files.readString(new TestAuthority(directory.resolve("next")).file()));
+        TestAuthority next = new TestAuthority(directory.resolve("next"));
+        Issued renewed = next.node("node1");
+        for (Path file : List.of(next.file(), renewed.certificate(), renewed.key())) {
+            Files.writeString(directory.resolve(file.getFileName()), Files.readString(file));
+        }
         files.watch.look();
 
         assertThat(ask(kept, "")).isEqualTo("nobody");
-        assertThat(ask(tls(shop, protocol), "")).isEqualTo("nobody");
+        assertThatThrownBy(() -> ask(tls(shop, protocol), ""))
+                .as("no session is resumed, so the client meets a certificate that it does not trust")
+                .isInstanceOf(IOException.class);
+    }
+
+    private String refusalOf(SSLContext caller, String protocol) {
+        server.refusals.clear();
+        assertThatThrownBy(() -> ask(tls(caller, protocol), "")).isInstanceOf(IOException.class);
+        Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !server.refusals.isEmpty());
+        return server.refusals.get(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void a_refusal_names_subject_and_reason(String protocol) {
+        start(Transport.NIO);
+        Issued old = authority.issue(
+                "old", "old", builder -> builder.notAfter(Instant.now().minusSeconds(60)));
+        Issued early = authority.issue(
+                "early", "early", builder -> builder.notBefore(Instant.now().plusSeconds(600)));
+
+        assertThat(refusalOf(authority.context(old), protocol)).contains("CN=old", "it expired at");
+        assertThat(refusalOf(authority.context(early), protocol)).contains("CN=early", "not valid before");
+        assertThat(refusalOf(authority.context(authority.server("web", "web")), protocol))
+                .contains("CN=web", "client authentication");
+        assertThat(refusalOf(authority.context(authority.namesake().client("till")), protocol))
+                .contains("CN=till", "no valid chain");
+    }
+
+    @Test
+    void a_caller_that_refuses_the_nodes_certificate_without_encryption_is_understood() throws IOException {
+        start(Transport.NIO);
+        SSLEngine caller = authority.context(null).createSSLEngine();
+        caller.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(caller.getSession().getPacketBufferSize());
+        caller.wrap(ByteBuffer.allocate(0), hello);
+        Socket socket = plain("127.0.0.1");
+        socket.getOutputStream().write(hello.array(), 0, hello.position());
+        assertThat(socket.getInputStream().read()).isEqualTo(22);
+
+        byte[] unknownAuthority = {21, 3, 3, 0, 2, 2, 48};
+        socket.getOutputStream().write(unknownAuthority);
+
+        server.awaitConnections(0);
+        assertThat(server.refusals).singleElement().asString().contains("refuses this node's certificate CN=node1");
+    }
+
+    @Test
+    void an_authority_that_expires_vouches_no_more_also_on_open_connections() throws IOException {
+        start(Transport.NIO);
+        TestAuthority brief = new TestAuthority(
+                directory.resolve("brief"),
+                builder -> builder.notAfter(Instant.now().plusSeconds(3_600)));
+        Files.writeString(authority.file(), Files.readString(brief.file()), StandardOpenOption.APPEND);
+        files.watch.look();
+        SSLContext shop = authority.context(brief.client("shop"));
+        SSLSocket kept = tls(shop, "TLSv1.3");
+        assertThat(ask(kept, "")).isEqualTo("client shop");
+
+        files.clock.advanceMillis(Duration.ofHours(2).toMillis());
+        files.certificates.checkDates();
+
+        assertThat(ask(kept, "")).isEqualTo("nobody");
+        assertThat(refusalOf(shop, "TLSv1.3")).contains("CN=shop", "its authority CN=Authority brief", "expired at");
+        assertThat(ask(tls(authority.context(authority.client("till")), "TLSv1.3"), ""))
+                .isEqualTo("client till");
     }
 
     @Test

@@ -1,0 +1,47 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The common names that are known to be those of clients: an account has them, revoked or not, or had them since the node started.
+ * Taking an account away must not give its certificate more rights. Callable from any thread.
+ */
+final class ClientNames {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientNames.class);
+    private static final int MOST_REMOVED = 10_000;
+
+    /** The oldest first. */
+    private final Set<String> removed = new LinkedHashSet<>();
+
+    private Accounts accounts = Accounts.NONE;
+
+    synchronized void take(Accounts now) {
+        accounts.all().stream()
+                .map(Account::commonName)
+                .filter(Objects::nonNull)
+                .filter(name -> now.ofCertificate(name) == null)
+                .forEach(this::remember);
+        accounts = now;
+    }
+
+    private void remember(String name) {
+        LOG.warn(
+                "No account has the common name {} any more. If its certificate has the usage serverAuth, keep the account as a"
+                        + " revoked one: after a restart this node could not tell it from the certificate of a new node",
+                name.replaceAll("\\p{C}", "?"));
+        removed.add(name);
+        if (removed.size() > MOST_REMOVED) {
+            removed.remove(removed.iterator().next());
+        }
+    }
+
+    synchronized boolean contains(String commonName) {
+        return accounts.ofCertificate(commonName) != null || removed.contains(commonName);
+    }
+}

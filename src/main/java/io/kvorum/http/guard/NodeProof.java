@@ -1,0 +1,88 @@
+package io.kvorum.http.guard;
+
+import io.kvorum.access.Certified;
+import io.kvorum.cluster.Topology;
+import io.kvorum.http.server.TlsState;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a certificate of the cluster's authority proves that its holder is a node. Its usages do not, for many tools give
+ * clients both. Used on one event loop.
+ *
+ * <ol>
+ *   <li>A certificate is a client's when its common name is that of an account, or when it names no host.
+ *   <li>Such a one still proves a node that the member list has at a host of this certificate. So an account that is named like a
+ *       member does not cut that member off.
+ *   <li>Where the cluster has a secret, no certificate proves a node that the member list does not know.
+ * </ol>
+ */
+final class NodeProof {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProof.class);
+
+    private final AccessControl control;
+    private final Supplier<Topology> topology;
+    /** Ids of the member list. */
+    private final Set<String> warnedOf = new HashSet<>();
+
+    /** @param topology in force; null before the node knows it */
+    NodeProof(AccessControl control, Supplier<Topology> topology) {
+        this.control = control;
+        this.topology = topology;
+    }
+
+    /** Why the certificate is not taken for that of the node that its common name names; empty when it is. */
+    Optional<String> objection(Certified certified, TlsState connection, Need need) {
+        String id = certified.commonName();
+        if (!certified.isOfNode() || id == null) {
+            return because(
+                    certified,
+                    "it needs the node's id as its one common name, the usages serverAuth and clientAuth, and an authority in"
+                            + " tls.authoritiesFile, unless all nodes have the same access.clusterSecretFile");
+        }
+        Topology known = topology.get();
+        if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
+            // On these routes a node that knows no members yet answers nothing but that.
+            return Optional.empty();
+        }
+        if (control.clientNames().contains(id)) {
+            return isListed(id, connection, known)
+                    ? takenAlthoughAccount(id, known)
+                    : because(
+                            certified,
+                            "its common name is or was that of an account, and a new node needs an id of its own");
+        }
+        if (!certified.hasHosts() && !isListed(id, connection, known)) {
+            return because(certified, "it has no host among its subject alternative names");
+        }
+        return control.asksNewcomersForSecret() && (known == null || !known.knows(id))
+                ? because(certified, "this cluster has a secret, so a new node needs access.clusterSecretFile too")
+                : Optional.empty();
+    }
+
+    private static Optional<String> because(Certified certified, String why) {
+        return Optional.of("The certificate " + certified.subject() + " proves no node: " + why);
+    }
+
+    private static boolean isListed(String id, TlsState connection, Topology known) {
+        return known != null
+                && known.entries().stream()
+                        .anyMatch(entry -> entry.id().equals(id)
+                                && connection.isCertificateFor(entry.member().host()));
+    }
+
+    private Optional<String> takenAlthoughAccount(String id, Topology known) {
+        if (known.isMember(id) && warnedOf.add(id)) {
+            LOG.warn(
+                    "The member {} has the common name of an account. If it is a client and no node of yours, let it go:"
+                            + " kvorum cluster leave {}",
+                    id,
+                    id);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,80 @@
+package io.kvorum.tls;
+
+import io.kvorum.config.HttpConfig;
+import io.kvorum.config.KvorumConfig;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
+final class CertificateFaults {
+    private static final String OR_SECRET = ", unless all nodes have the same access.clusterSecretFile";
+
+    /** By their kind, which is the same for two certificates that fail in the same way. */
+    private final Map<String, String> faults = new LinkedHashMap<>();
+
+    CertificateFaults(KvorumConfig config, Identity identity, Authorities authorities) {
+        X509Certificate own = identity.certificate();
+        hosts(config).forEach((host, setting) -> {
+            if (!Certificates.names(own, host)) {
+                faults.put(
+                        "host " + host,
+                        "whoever calls this node at " + host + " (" + setting
+                                + ") needs that host among its subject alternative names");
+            }
+        });
+        boolean hasSecret = config.access().clusterSecretFile() != null;
+        boolean hasAuthority = !authorities.ofCluster().isEmpty();
+        if (hasAuthority && !hasSecret) {
+            findFaultsOfMember(config.node().id(), identity, authorities);
+        }
+        if (!Certificates.hasUsageOfServer(own)) {
+            faults.put("serverAuth", "its extended key usage must name serverAuth");
+        } else if (hasAuthority || hasSecret) {
+            authorities
+                    .forNodes()
+                    .refusalOfServer(identity.chain())
+                    .ifPresent(why -> faults.put(
+                            "chain",
+                            why + "; nodes go by " + (hasAuthority ? "tls.authoritiesFile" : "the JDK's authorities")));
+        }
+    }
+
+    /** Each with the setting that names it. A node that listens everywhere may not say where it is called. */
+    private static Map<String, String> hosts(KvorumConfig config) {
+        Map<String, String> hosts = new LinkedHashMap<>();
+        String address = config.http().advertisedAddress(HttpConfig.NO_PORT);
+        String advertised = address.substring(0, address.lastIndexOf(':'));
+        if (!advertised.matches("[\\[0.:\\]]+")) {
+            hosts.put(advertised, "http.advertised");
+        }
+        config.cluster().peers().stream()
+                .filter(peer -> peer.id().equals(config.node().id()))
+                .forEach(self -> hosts.putIfAbsent(self.host(), "cluster.peers"));
+        return hosts;
+    }
+
+    private void findFaultsOfMember(String node, Identity identity, Authorities authorities) {
+        if (!node.equals(Certificates.commonName(identity.certificate()))) {
+            faults.put("name", "its one common name must be " + node + " (node.id)" + OR_SECRET);
+        }
+        if (!Certificates.hasUsageOfNode(identity.certificate())) {
+            faults.put("usage", "its extended key usage must name serverAuth and clientAuth" + OR_SECRET);
+        } else if (!authorities.isOfCluster(identity.chain())) {
+            faults.put("chain", "its authority is in tls.clientAuthoritiesFile, and must be in tls.authoritiesFile");
+        }
+    }
+
+    List<String> all() {
+        return List.copyOf(faults.values());
+    }
+
+    /** Those of a kind that the other certificate does not have. */
+    List<String> beyond(CertificateFaults other) {
+        return faults.entrySet().stream()
+                .filter(fault -> !other.faults.containsKey(fault.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvorum.tls;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Reads the failure of a handshake, whose reason the TLS engines bury among its causes. */
+public final class HandshakeFailures {
+    private static final int MOST_CAUSES = 16;
+    /** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
+
+    /** What BoringSSL and the JDK say of a record that is too short to be encrypted. */
+    private static final Pattern UNENCRYPTED =
+            Pattern.compile("BAD_PACKET_LENGTH|Insufficient buffer remaining for AEAD");
+
+    private HandshakeFailures() {}
+
+    /** The subject of the certificate that this side refused, and the reason; empty when it refused none. */
+    public static Optional<String> refusedCertificate(Throwable failure) {
+        return causes(failure)
+                .filter(RefusedCertificateException.class::isInstance)
+                .map(Throwable::getMessage)
+                .findFirst();
+    }
+
+    /** Whether the other side refused the certificate of this one. */
+    public static boolean isCertificateAlert(Throwable failure) {
+        return has(failure, SSLException.class)
+                && CERTIFICATE_ALERT.matcher(reason(failure)).find();
+    }
+
+    /** Whether the other side broke off without encryption. In TLS 1.3 OpenSSL refuses a server's certificate in this way. */
+    public static boolean isUnencryptedAlert(Throwable failure) {
+        return UNENCRYPTED.matcher(reason(failure)).find();
+    }
+
+    /** The {@link #refusedCertificate}, else what the innermost cause says. */
+    public static String reason(Throwable failure) {
+        return refusedCertificate(failure).orElseGet(() -> causes(failure)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .reduce((outer, inner) -> inner)
+                .orElse("the connection was closed"));
+    }
+
+    /** Whether the failure or one of its causes is of this kind. */
+    public static boolean has(Throwable failure, Class<? extends Throwable> kind) {
+        return causes(failure).anyMatch(kind::isInstance);
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES);
+    }
+}

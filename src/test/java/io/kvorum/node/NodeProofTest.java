@@ -1,0 +1,201 @@
+package io.kvorum.node;
+
+import static io.kvorum.testing.Futures.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Rights;
+import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.RawHttp;
+import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.TestAccounts;
+import io.kvorum.testing.TestAuthority;
+import io.kvorum.testing.TestAuthority.Issued;
+import io.kvorum.testing.TestNodes;
+import io.kvorum.tls.Credentials;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.pkitesting.CertificateBuilder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which certificates of the cluster's authority make a node, at nodes that require TLS and accounts. */
+class NodeProofTest {
+    @TempDir
+    Path directory;
+
+    private TestNodes nodes;
+    private TestAuthority authority;
+    private TestAccounts accounts;
+    private Issued ops;
+
+    @BeforeEach
+    void prepare() {
+        nodes = new TestNodes(directory.resolve("data"));
+        authority = new TestAuthority(directory.resolve("authority"));
+        accounts = new TestAccounts(directory.resolve("accounts.json"));
+        accounts.put(new Account("ops", null, "ops", Rights.ALL, null, false, null));
+        ops = authority.client("ops");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private TestNodes with(Issued own, String... more) {
+        List<String> settings = new ArrayList<>(authority.settings("required", own));
+        settings.addAll(List.of(accounts.setting(), "quorum.n=2", "quorum.w=2", "quorum.r=1"));
+        settings.addAll(List.of(more));
+        return nodes.with(settings.toArray(String[]::new));
+    }
+
+    private String secret() {
+        return "access.clusterSecretFile=" + TestAccounts.write(directory.resolve("secret"), "s".repeat(32));
+    }
+
+    private void account(String commonName, Instant expires, boolean revoked) {
+        accounts.put(
+                new Account(commonName, null, commonName, Rights.of(List.of("read:shop/")), expires, revoked, null));
+    }
+
+    private Answer ask(Issued shown, String method, String target, String body) {
+        try (RawHttp http =
+                new RawHttp(nodes.node("node1").port(), authority.context(shown).getSocketFactory(), "127.0.0.1")) {
+            http.write(RawHttp.request(
+                    method,
+                    target,
+                    body == null ? null : body.getBytes(UTF_8),
+                    "Content-Type",
+                    "application/json",
+                    InternalHeaders.CLUSTER,
+                    "kvorum",
+                    InternalHeaders.LEVEL,
+                    new SpokenLevels(99, 99, 1, 1).toString()));
+            return http.read();
+        }
+    }
+
+    private Answer look(Issued shown) {
+        return ask(shown, "GET", "/internal/topology", null);
+    }
+
+    private void assertNoNode(Issued shown, String id, int status, String reason) {
+        Answer look = look(shown);
+        assertThat(look.text()).contains(reason);
+        assertThat(List.of(
+                        look,
+                        ask(shown, "POST", "/cluster/join", "{\"id\":\"" + id + "\",\"address\":\"127.0.0.1:1\"}"),
+                        ask(shown, "GET", "/internal/fetch/hr/pay", null)))
+                .map(Answer::status)
+                .containsOnly(status);
+    }
+
+    private static void eventually(Callable<Boolean> holds) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(holds);
+    }
+
+    private void awaitWriteToBoth() {
+        eventually(() -> ask(ops, "PUT", "/kv/k", "{\"value\":\"v\"}").status() == 200);
+    }
+
+    @Test
+    void a_clients_certificate_with_both_usages_is_no_node_whatever_becomes_of_its_account() {
+        account("till", null, false);
+        account("revoked", null, true);
+        account("expired", Instant.EPOCH, false);
+        account("node1", null, false);
+        with(authority.node("node1")).startUnmet("node1");
+
+        assertThat(look(authority.node("node2")).status()).as("a new node").isEqualTo(200);
+        assertNoNode(authority.node("till"), "till", 403, "that of an account");
+        assertNoNode(authority.node("revoked"), "revoked", 401, "is revoked");
+        assertNoNode(authority.node("expired"), "expired", 401, "expired at");
+        assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "no host");
+        assertNoNode(
+                authority.issue("namesake", "node1", builder -> builder.addExtendedKeyUsageServerAuth()
+                        .addSanDnsName("app")),
+                "node1",
+                403,
+                "that of an account");
+
+        try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.ClientNames")) {
+            new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
+            eventually(() -> log.all().toString().contains("common name till"));
+        }
+        eventually(() -> look(ops).status() == 401);
+        assertNoNode(authority.node("till"), "till", 401, "that of an account");
+    }
+
+    @Test
+    void where_the_cluster_has_a_secret_no_certificate_alone_makes_a_new_node_and_refusals_name_their_cause() {
+        Issued own = authority.node("node1");
+        with(own, secret()).startUnmet("node1");
+
+        assertNoNode(authority.node("till"), "till", 401, "needs access.clusterSecretFile too");
+        assertThat(look(own).status()).as("a member").isEqualTo(200);
+
+        Issued two = authority.issue("two", "till,CN=Users,DC=corp", builder -> builder);
+        assertThat(ask(two, "GET", "/kv/k", null).text()).contains("CN=till,CN=Users,DC=corp", "exactly one");
+        Issued edwards =
+                authority.issue("edwards", "ops", builder -> builder.algorithm(CertificateBuilder.Algorithm.ed25519));
+        assertThat(ask(edwards, "GET", "/health", null).text())
+                .contains(Credentials.bestEngine() == SslProvider.JDK ? "reachable" : "Ed25519");
+    }
+
+    @Tag("long")
+    @Test
+    void a_new_node_joins_and_stays_when_an_account_gets_its_name() {
+        with(authority.node("node1")).startUnmet("node1");
+        await(with(authority.node("node2")).joining("node2", "node1"));
+        awaitWriteToBoth();
+
+        try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
+            account("node1", null, true);
+            eventually(() -> log.all().toString().contains("The member node1 has the common name of an account"));
+        }
+
+        awaitWriteToBoth();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodes_with_a_secret_may_share_one_certificate(boolean hasClientAuth) {
+        Issued shared = hasClientAuth ? authority.node("all") : authority.server("all", "*.kv.test");
+        with(shared, secret()).startUnmet("node1");
+
+        await(nodes.joining("node2", "node1"));
+
+        awaitWriteToBoth();
+        assertNoNode(hasClientAuth ? shared : null, "all", 401, "access.clusterSecretFile");
+    }
+
+    @Tag("long")
+    @Test
+    void members_with_certificates_of_their_own_get_the_secret_one_by_one() {
+        Issued second = authority.node("node2");
+        Issued first = authority.node("node1");
+        with(first).startUnmet("node1");
+        await(with(second).joining("node2", "node1"));
+
+        nodes.stop("node1");
+        with(first, secret()).startUnmet("node1");
+
+        awaitWriteToBoth();
+    }
+}
