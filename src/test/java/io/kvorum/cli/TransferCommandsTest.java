@@ -310,6 +310,20 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("long")
+    void a_last_node_that_was_started_again_gives_a_backup_once_the_others_have_left() throws IOException {
+        nodes.with("quorum.n=3", "quorum.w=3", "quorum.r=2").start(3);
+        kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
+        List.of("node2", "node3", "node1").forEach(nodes::stop);
+        nodes.startUnmet("node1");
+        assertThat(kvorum("cluster", "leave", "node2").exit()).isZero();
+        assertThat(kvorum("cluster", "leave", "node3").exit()).isZero();
+        assertThat(kvorum("backup", directory.resolve("backup").toString(), "--r", "one")
+                        .out())
+                .isEqualTo("backed up 20 keys\n");
+    }
+
+    @Test
     void siblings_survive_a_backup() throws IOException {
         nodes.with("conflicts=siblings").start(3);
         kvorum("put", "cart", "apple").succeeded();
