@@ -1,39 +1,35 @@
 package io.kvorum.testing;
 
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.client.HttpRequest;
+import io.vertx.ext.web.client.HttpResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
 /** Plain blocking HTTP for tests, as a client that knows nothing of Kvorum would speak it. */
 public final class Http {
-    private static final HttpClient CLIENT = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
+    private static final String JSON = "application/json";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Http() {}
 
     /** An answer with its body as text. */
-    public record Answer(int status, String body, java.net.http.HttpHeaders headers) {
+    public record Answer(int status, String body, MultiMap headers) {
         public JsonObject json() {
             return new JsonObject(body);
         }
 
         public String header(String name) {
-            return headers.firstValue(name).orElse(null);
+            return headers.get(name);
         }
     }
 
     public static Answer get(String url, String... headers) {
-        return send(request(url, headers).GET());
+        return send("GET", url, null, null, headers);
     }
 
     public static Answer put(String url, String value, String... headers) {
@@ -42,16 +38,15 @@ public final class Http {
 
     /** Writes with this body. */
     public static Answer putJson(String url, String body, String... headers) {
-        return send(
-                request(url, headers).header("Content-Type", "application/json").PUT(BodyPublishers.ofString(body)));
+        return send("PUT", url, JSON, body, headers);
     }
 
     public static Answer delete(String url, String... headers) {
-        return send(request(url, headers).DELETE());
+        return send("DELETE", url, null, null, headers);
     }
 
     public static Answer patch(String url, String... headers) {
-        return send(request(url, headers).method("PATCH", BodyPublishers.noBody()));
+        return send("PATCH", url, null, null, headers);
     }
 
     public static Answer post(String url, JsonObject body, String... headers) {
@@ -60,29 +55,27 @@ public final class Http {
 
     /** Sends JSON. */
     public static Answer post(String url, String json, String... headers) {
-        return send(
-                request(url, headers).header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)));
+        return send("POST", url, JSON, json, headers);
     }
 
     /** Sends a body as it is. */
     public static Answer postText(String url, String body, String... headers) {
-        return send(request(url, headers).POST(BodyPublishers.ofString(body)));
+        return send("POST", url, null, body, headers);
     }
 
-    private static HttpRequest.Builder request(String url, String... headers) {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
-        return headers.length == 0 ? builder : builder.headers(headers);
-    }
-
-    private static Answer send(HttpRequest.Builder request) {
+    private static Answer send(String method, String url, String type, String body, String... headers) {
+        HttpRequest<Buffer> request = WebClients.request(WebClients.PLAIN, method, URI.create(url));
+        for (int i = 0; i < headers.length; i += 2) {
+            request.headers().add(headers[i], headers[i + 1]);
+        }
+        if (type != null && !request.headers().contains("Content-Type")) {
+            request.putHeader("Content-Type", type);
+        }
         try {
-            HttpResponse<String> response = CLIENT.send(request.build(), BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body(), response.headers());
+            HttpResponse<Buffer> response = WebClients.send(request, body, TIMEOUT);
+            return new Answer(response.statusCode(), WebClients.text(response), response.headers());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while waiting for an answer", e);
         }
     }
 }

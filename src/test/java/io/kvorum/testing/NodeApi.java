@@ -4,16 +4,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.client.HttpRequest;
+import io.vertx.ext.web.client.HttpResponse;
+import io.vertx.ext.web.client.WebClient;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -25,15 +25,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param token goes with every request; null for none
  */
-public record NodeApi(URI base, HttpClient http, String token) {
+public record NodeApi(URI base, WebClient http, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Far above every deadline a node keeps by itself, so that running into it is a finding. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
 
     /**
      * What came back.
@@ -66,16 +61,12 @@ public record NodeApi(URI base, HttpClient http, String token) {
     }
 
     public NodeApi(URI base) {
-        this(base, HTTP, null);
+        this(base, WebClients.PLAIN, null);
     }
 
     /** The same node over TLS, under the name localhost, on connections of its own. */
     public NodeApi overTls(SSLContext trust) {
-        HttpClient client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(trust)
-                .build();
-        return new NodeApi(URI.create("https://localhost:" + base.getPort()), client, token);
+        return new NodeApi(URI.create("https://localhost:" + base.getPort()), WebClients.overTls(trust), token);
     }
 
     public NodeApi withToken(String another) {
@@ -92,10 +83,7 @@ public record NodeApi(URI base, HttpClient http, String token) {
 
     /** Writes with a query, for example {@code ?w=1}. */
     public Answer put(String key, String value, String query) {
-        String body = JSON.createObjectNode().put("value", value).toString();
-        return send(request("/kv/" + encode(key) + query)
-                .header("Content-Type", "application/json")
-                .PUT(BodyPublishers.ofString(body)));
+        return call("PUT", "/kv/" + encode(key) + query, JSON.createObjectNode().put("value", value), PATIENCE);
     }
 
     public Answer get(String key) {
@@ -103,18 +91,19 @@ public record NodeApi(URI base, HttpClient http, String token) {
     }
 
     public Answer get(String key, String query) {
-        return send(request("/kv/" + encode(key) + query).GET());
+        return ask("/kv/" + encode(key) + query);
     }
 
     public Answer delete(String key) {
-        return send(request("/kv/" + encode(key)).DELETE());
+        return send(request("DELETE", "/kv/" + encode(key)), null, PATIENCE);
     }
 
     /** The node's own raw version of the key, without asking any other node. */
     public Answer fetch(String key) {
-        return send(request("/internal/fetch/" + encode(key))
-                .header("X-Kvorum-Cluster", "kvorum")
-                .GET());
+        return send(
+                request("GET", "/internal/fetch/" + encode(key)).putHeader("X-Kvorum-Cluster", "kvorum"),
+                null,
+                PATIENCE);
     }
 
     /** The value of the only sibling this node itself holds; null for a tombstone or an unknown key. */
@@ -123,12 +112,12 @@ public record NodeApi(URI base, HttpClient http, String token) {
     }
 
     public Answer health() {
-        return send(request("/health").GET());
+        return ask("/health");
     }
 
     /** A GET of any path. */
     public Answer ask(String path) {
-        return send(request(path).GET());
+        return send(request("GET", path), null, PATIENCE);
     }
 
     /** Whether it takes so many members for up, itself included. */
@@ -137,7 +126,7 @@ public record NodeApi(URI base, HttpClient http, String token) {
     }
 
     public boolean isReady() {
-        return send(request("/health/ready").GET()).status() == 200;
+        return ask("/health/ready").status() == 200;
     }
 
     /**
@@ -153,35 +142,26 @@ public record NodeApi(URI base, HttpClient http, String token) {
     /** The same with these headers. */
     public Answer call(
             String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
-        HttpRequest.Builder request = request(pathAndQuery);
-        headers.forEach(request::header);
-        return send(request.timeout(patience)
-                .header("Content-Type", "application/json")
-                .method(method, json == null ? BodyPublishers.noBody() : BodyPublishers.ofString(json.toString())));
+        HttpRequest<Buffer> request = request(method, pathAndQuery).putHeader("Content-Type", "application/json");
+        headers.forEach(request::putHeader);
+        return send(request, json == null ? "" : json.toString(), patience);
     }
 
-    private HttpRequest.Builder request(String pathAndQuery) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(base.resolve(pathAndQuery)).timeout(PATIENCE);
-        return token == null ? request : request.header("Authorization", "Bearer " + token);
+    private HttpRequest<Buffer> request(String method, String pathAndQuery) {
+        HttpRequest<Buffer> request = WebClients.request(http, method, base.resolve(pathAndQuery));
+        return token == null ? request : request.bearerTokenAuthentication(token);
     }
 
-    private Answer send(HttpRequest.Builder request) {
+    private static Answer send(HttpRequest<Buffer> request, String body, Duration patience) {
         try {
-            HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
-            return new Answer(
-                    response.statusCode(),
-                    response.body(),
-                    parse(response.body()),
-                    response.headers().firstValue("ETag").orElse(null));
-        } catch (ConnectException e) {
+            HttpResponse<Buffer> response = WebClients.send(request, body, patience);
+            String text = WebClients.text(response);
+            return new Answer(response.statusCode(), text, parse(text), response.getHeader("ETag"));
+        } catch (ConnectException | NoRouteToHostException e) {
             return none(Answer.NOT_SENT);
-        } catch (HttpTimeoutException e) {
+        } catch (SocketTimeoutException e) {
             return none(Answer.LATE);
         } catch (IOException e) {
-            return none(Answer.BROKEN);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return none(Answer.BROKEN);
         }
     }
