@@ -10,6 +10,7 @@ import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,6 +25,8 @@ final class ClusterCalls implements Cluster {
     private final KvClient client;
     private QuorumLevel readQuorum;
     private Runnable whenPartial = () -> {};
+    /** A longer batch is halved before it is sent. */
+    private volatile long fittingChars = Long.MAX_VALUE;
 
     ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
@@ -60,22 +63,33 @@ final class ClusterCalls implements Cluster {
         return () -> session.await(outcomes);
     }
 
+    /** Halves what is too large for a node or a proxy. A single write that is too large fails alone. */
     private Future<List<String>> inFittingParts(List<String> puts) {
-        int half = puts.size() / 2;
+        long chars = puts.stream().mapToLong(String::length).sum();
+        if (puts.size() > 1 && chars > fittingChars) {
+            return inHalves(puts);
+        }
         return raw.batch(puts).recover(failure -> {
-            if (half == 0 || !isTooLarge(failure)) {
+            if (!(failure instanceof KvClientException refusal)
+                    || !refusal.codeText().equals(FailureCode.TOO_LARGE.code())) {
                 return Future.failedFuture(failure);
             }
-            return inFittingParts(puts.subList(0, half))
-                    .compose(first -> inFittingParts(puts.subList(half, puts.size()))
-                            .map(second -> Stream.concat(first.stream(), second.stream())
-                                    .toList()));
+            // The next batch is about as long as this one, and would be sent in vain too.
+            fittingChars = Math.min(fittingChars, chars * 3 / 4);
+            return puts.size() > 1 ? inHalves(puts) : Future.succeededFuture(List.of(outcome(refusal)));
         });
     }
 
-    private static boolean isTooLarge(Throwable failure) {
-        return failure instanceof KvClientException refusal
-                && refusal.codeText().equals(FailureCode.TOO_LARGE.code());
+    private Future<List<String>> inHalves(List<String> puts) {
+        int half = puts.size() / 2;
+        return inFittingParts(puts.subList(0, half)).compose(first -> inFittingParts(puts.subList(half, puts.size()))
+                .map(second -> Stream.concat(first.stream(), second.stream()).toList()));
+    }
+
+    /** As a node answers one item of a batch. */
+    private static String outcome(KvClientException refusal) {
+        return JsonObject.of("status", refusal.status(), "code", refusal.codeText(), "detail", refusal.detail())
+                .encode();
     }
 
     @Override

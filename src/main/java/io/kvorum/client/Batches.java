@@ -154,6 +154,10 @@ final class Batches {
             return send(part.subList(0, half))
                     .compose(goOn -> goOn ? send(part.subList(half, part.size())) : Future.succeededFuture(false));
         }
+        if (code == FailureCode.TOO_LARGE) {
+            // Bytes take a third more in a batch than in a request of their own, which may still pass a proxy.
+            return oneByOne(part, 0);
+        }
         for (int index : part) {
             BatchRequest request = requests.get(index);
             outcomes[index] = BatchOutcome.failed(request.key(), request.failure(failure));

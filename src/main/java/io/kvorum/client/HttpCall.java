@@ -1,11 +1,15 @@
 package io.kvorum.client;
 
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.json.LineItems;
+import io.kvorum.request.KeyChecksum;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -29,9 +33,44 @@ record HttpCall<T>(
         Buffer body,
         boolean write,
         Function<Answer, T> parser) {
+    private static final String TOO_LARGE_FOR_PROXY =
+            "A proxy in front of the node refuses a request of this size (413)."
+                    + " Raise the proxy's limit, in nginx client_max_body_size, or call a node directly";
+
     HttpCall {
         query = Map.copyOf(query);
         headers = Map.copyOf(headers);
+    }
+
+    /**
+     * A request whose path ends in a key. Its checksum goes along, so that a node refuses a path that a proxy has changed.
+     *
+     * @param route the path before the key
+     * @throws RejectedException when the key cannot be sent
+     */
+    static <T> HttpCall<T> ofKey(
+            HttpMethod method,
+            String route,
+            String key,
+            Map<String, String> query,
+            Map<String, String> headers,
+            Buffer body,
+            Function<Answer, T> parser) {
+        String path = route + Keys.encode(key);
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(KeyChecksum.HEADER, KeyChecksum.of(key));
+        return new HttpCall<>(method, path, query, all, body, !method.equals(HttpMethod.GET), parser);
+    }
+
+    /** A batch. The node is asked to read all of it first, for nginx sends no more of a body once the answer has begun. */
+    static <T> HttpCall<T> ofBatch(String type, Buffer body, boolean write, Function<Answer, T> parser) {
+        Map<String, String> headers = Map.of("Accept", type, "Content-Type", type, "X-Kvorum-Buffer", "true");
+        return new HttpCall<>(HttpMethod.POST, "/kv", Map.of(), headers, body, write, parser);
+    }
+
+    /** Whether it reads or writes keys. These requests go by the core client of Vert.x, all others by Web Client. */
+    boolean isHot() {
+        return path.startsWith("/kv");
     }
 
     /**
@@ -49,6 +88,26 @@ record HttpCall<T>(
         JsonObject tagged() {
             String tag = Conditions.etagOf(etag);
             return tag == null ? json() : json().put("etag", tag);
+        }
+
+        /**
+         * Gives back the body of an answer about this key. Older nodes know no {@link KeyChecksum}, so only the answer shows that a
+         * proxy has changed the path.
+         *
+         * @throws KvClientException when it is about another key
+         */
+        JsonObject about(String key, JsonObject json, boolean write) {
+            if (!(json.getValue("key") instanceof String other) || other.equals(key)) {
+                return json;
+            }
+            String detail = "A proxy has changed the path, so the node " + (write ? "wrote" : "read") + " the key "
+                    + Json.encode(other) + " instead of " + Json.encode(key)
+                    + ". The proxy must pass paths on as they are: in nginx, write proxy_pass without a path or a slash at its end";
+            throw write
+                    ? new UnknownOutcomeException(
+                            Failure.of(FailureCode.OUTCOME_UNKNOWN, detail).from(requestId))
+                    : new RejectedException(
+                            Failure.of(FailureCode.INVALID_KEY, detail).from(requestId));
         }
 
         /**
@@ -86,7 +145,13 @@ record HttpCall<T>(
         }
 
         KvClientException failure(boolean write) {
-            return Answers.failure(problem(), status, write, requestId);
+            JsonObject problem = problem();
+            if (status == FailureCode.TOO_LARGE.status()
+                    && !FailureCode.TOO_LARGE.code().equals(problem.getValue("code"))) {
+                return new RejectedException(
+                        new Failure(FailureCode.TOO_LARGE.code(), status, TOO_LARGE_FOR_PROXY, requestId, null));
+            }
+            return Answers.failure(problem, status, write, requestId);
         }
     }
 

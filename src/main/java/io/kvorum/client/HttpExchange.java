@@ -3,6 +3,7 @@ package io.kvorum.client;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One request on its way from endpoint to endpoint, on one context.
@@ -127,12 +129,13 @@ final class HttpExchange<T> {
     private void connect() {
         long share = share();
         int current = attempt;
+        Function<RequestOptions, Future<HttpClientRequest>> connect =
+                options -> transport.request(endpoint, options).compose(request -> connected(current, share, request));
         try {
-            transport
-                    .request(endpoint, requestOptions(share))
+            (call.isHot() ? byCoreClient(connect, requestOptions(share)) : byWebClient(connect, requestOptions(share)))
                     .onComplete(
-                            request -> connected(current, share, request),
-                            failure -> ifCurrent(current, () -> unreachable(failure)));
+                            answer -> ifCurrent(current, () -> answered(answer)),
+                            failure -> ifCurrent(current, () -> failed(failure)));
         } catch (RuntimeException e) {
             // The client was closed meanwhile, or the request cannot be built: either way nothing was sent.
             unreachable(e);
@@ -160,11 +163,12 @@ final class HttpExchange<T> {
         return options;
     }
 
-    private void connected(int number, long share, HttpClientRequest request) {
+    /** Gives the request back when it is to be sent. */
+    private Future<HttpClientRequest> connected(int number, long share, HttpClientRequest request) {
         if (done || number != attempt) {
             // Only an abandoned attempt's connection: nothing was sent on it.
             request.reset();
-            return;
+            return Future.failedFuture("The attempt was abandoned");
         }
         sent = request;
         if (!call.write() && !left.isEmpty()) {
@@ -173,12 +177,21 @@ final class HttpExchange<T> {
                 ifCurrent(number, () -> unanswered(new IOException("no answer within " + share + " ms")));
             });
         }
+        return Future.succeededFuture(request);
+    }
+
+    private Future<HttpCall.Answer> byCoreClient(
+            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
         Buffer body = call.body();
-        (body == null ? request.send() : request.send(body))
-                .compose(this::wholeAnswer)
-                .onComplete(
-                        answer -> ifCurrent(number, () -> answered(answer)),
-                        failure -> ifCurrent(number, () -> unanswered(failure)));
+        return connect.apply(options)
+                .compose(request -> (body == null ? request.send() : request.send(body)).compose(this::wholeAnswer));
+    }
+
+    private Future<HttpCall.Answer> byWebClient(
+            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
+        return transport
+                .byWebClient(connect, options, call.body())
+                .map(response -> answer(response.statusCode(), response.headers(), response.body()));
     }
 
     private Future<HttpCall.Answer> wholeAnswer(HttpClientResponse response) {
@@ -194,14 +207,18 @@ final class HttpExchange<T> {
                 body.appendBuffer(chunk);
             }
         });
-        String id = response.getHeader("X-Request-Id");
-        response.endHandler(v -> whole.tryComplete(new HttpCall.Answer(
-                response.statusCode(),
+        response.endHandler(v -> whole.tryComplete(answer(response.statusCode(), response.headers(), body)));
+        return whole.future();
+    }
+
+    private HttpCall.Answer answer(int status, MultiMap headers, Buffer body) {
+        String id = headers.get("X-Request-Id");
+        return new HttpCall.Answer(
+                status,
                 body,
                 id != null ? id : requestId,
-                response.getHeader("ETag"),
-                "true".equals(response.getHeader("X-Kvorum-Partial")))));
-        return whole.future();
+                headers.get("ETag"),
+                "true".equals(headers.get("X-Kvorum-Partial")));
     }
 
     private void answered(HttpCall.Answer answer) {
@@ -225,7 +242,16 @@ final class HttpExchange<T> {
         } catch (KvClientException e) {
             fail(Handshakes.explainRefusal(e, transport.options().credentials()));
         } catch (RuntimeException e) {
-            unanswered(new IOException("the answer with status " + answer.status() + " is not one of Kvorum's", e));
+            unanswered(new IOException(
+                    "the answer with status " + answer.status() + " was cut short or is not one of Kvorum's", e));
+        }
+    }
+
+    private void failed(Throwable failure) {
+        if (sent == null) {
+            unreachable(failure);
+        } else {
+            unanswered(failure);
         }
     }
 

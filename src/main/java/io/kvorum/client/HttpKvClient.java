@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 
 /** {@link KvClient} over HTTP: says what each operation looks like as a request; {@link HttpExchange} does the rest. */
 final class HttpKvClient implements KvClient {
+    private static final String KEYS = "/kv/";
     private static final String JSON = "application/json";
     private static final String LINES = "application/x-ndjson";
     private static final String CONTEXT_HEADER = "X-Kvorum-Context";
@@ -32,20 +33,20 @@ final class HttpKvClient implements KvClient {
     @Override
     public Future<GetResult> get(String key, GetOptions options) {
         return Requests.guarded(() -> transport.send(
-                new HttpCall<>(
+                HttpCall.ofKey(
                         HttpMethod.GET,
-                        "/kv/" + Keys.encode(key),
+                        KEYS,
+                        key,
                         options.r() == null ? Map.of() : Map.of("r", options.r().text()),
                         Map.of("Accept", JSON),
                         null,
-                        false,
                         answer -> readAnswer(key, answer)),
                 options.timeout()));
     }
 
     private static GetResult readAnswer(String key, HttpCall.Answer answer) {
         if (answer.status() == 200 || answer.status() == 300) {
-            return Answers.get(answer.tagged(), Documents.spelt(answer.body()));
+            return Answers.get(answer.about(key, answer.tagged(), false), Documents.spelt(answer.body()));
         }
         JsonObject problem = answer.problem();
         if (FailureCode.NOT_FOUND.code().equals(problem.getValue("code"))) {
@@ -64,14 +65,7 @@ final class HttpKvClient implements KvClient {
                     ? jsonBody(value, options.context(), headers)
                     : rawBody(value, options.context(), headers);
             return transport.send(
-                    new HttpCall<>(
-                            HttpMethod.PUT,
-                            "/kv/" + Keys.encode(key),
-                            query,
-                            headers,
-                            body,
-                            true,
-                            answer -> Answers.put(success(answer), Documents.spelt(answer.body()))),
+                    HttpCall.ofKey(HttpMethod.PUT, KEYS, key, query, headers, body, answer -> written(key, answer)),
                     options.timeout());
         });
     }
@@ -114,14 +108,14 @@ final class HttpKvClient implements KvClient {
                 query.put("ttl", "none");
             }
             return transport.send(
-                    new HttpCall<>(
+                    HttpCall.ofKey(
                             HttpMethod.PATCH,
-                            "/kv/" + Keys.encode(key),
+                            KEYS,
+                            key,
                             query,
                             headers(options.ifMatch(), options.ifNoneMatch()),
                             null,
-                            true,
-                            answer -> Answers.put(success(answer), Documents.spelt(answer.body()))),
+                            answer -> written(key, answer)),
                     options.timeout());
         });
     }
@@ -177,16 +171,16 @@ final class HttpKvClient implements KvClient {
                 headers.put(CONTEXT_HEADER, options.context());
             }
             return transport.send(
-                    new HttpCall<>(
+                    HttpCall.ofKey(
                             HttpMethod.DELETE,
-                            "/kv/" + Keys.encode(key),
+                            KEYS,
+                            key,
                             options.w() == null
                                     ? Map.of()
                                     : Map.of("w", options.w().text()),
                             headers,
                             body,
-                            true,
-                            answer -> Answers.delete(success(answer))),
+                            answer -> Answers.delete(success(key, answer))),
                     options.timeout());
         });
     }
@@ -205,19 +199,12 @@ final class HttpKvClient implements KvClient {
         Buffer body = Buffer.buffer();
         items.forEach(item -> body.appendBuffer(item.toBuffer()).appendByte((byte) '\n'));
         return transport.send(
-                new HttpCall<>(
-                        HttpMethod.POST,
-                        "/kv",
-                        Map.of(),
-                        Map.of("Accept", LINES, "Content-Type", LINES),
-                        body,
-                        write,
-                        answer -> {
-                            if (answer.status() != 200) {
-                                throw answer.failure(write);
-                            }
-                            return Batches.requireAll(answer.lines(), items);
-                        }),
+                HttpCall.ofBatch(LINES, body, write, answer -> {
+                    if (answer.status() != 200) {
+                        throw answer.failure(write);
+                    }
+                    return Batches.requireAll(answer.lines(), items);
+                }),
                 timeout);
     }
 
@@ -284,11 +271,15 @@ final class HttpKvClient implements KvClient {
         return context != null && context.length() > MAX_CONTEXT_HEADER;
     }
 
-    private static JsonObject success(HttpCall.Answer answer) {
+    private static PutResult written(String key, HttpCall.Answer answer) {
+        return Answers.put(success(key, answer), Documents.spelt(answer.body()));
+    }
+
+    private static JsonObject success(String key, HttpCall.Answer answer) {
         if (answer.status() != 200) {
             throw answer.failure(true);
         }
-        return answer.tagged();
+        return answer.about(key, answer.tagged(), true);
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.kvorum.client;
 
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.WebRequests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -14,6 +16,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.ext.web.client.HttpResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,6 +27,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** The connections of one client, shared by all its requests; each request is an {@link HttpExchange}. */
 final class HttpTransport {
@@ -113,26 +117,31 @@ final class HttpTransport {
                 .setSsl(endpoint.ssl())
                 .setURI(endpoint.prefix() + HEALTH)
                 .setConnectTimeout(millis);
-        try {
-            return connector.request(question).compose(request -> answered(request, millis));
-        } catch (RuntimeException e) {
-            // The client was closed meanwhile.
-            return Future.failedFuture(e);
-        }
+        Promise<HttpClientRequest> connected = Promise.promise();
+        Future<?> answer = byWebClient(options -> connector.request(options).andThen(connected), question, null);
+        // A client that was closed meanwhile does not even try to connect.
+        answer.onFailure(connected::tryFail);
+        return connected.future().compose(request -> answered(request, answer, millis));
     }
 
-    private Future<Void> answered(HttpClientRequest request, long millis) {
+    private Future<Void> answered(HttpClientRequest request, Future<?> answer, long millis) {
         Promise<Void> heard = Promise.promise();
         long patience = vertx.setTimer(millis, late -> {
             heard.tryFail(new IOException("no answer to GET " + HEALTH + " within " + millis + " ms"));
             request.reset();
         });
         // Whoever hangs up is not frozen either.
-        request.send().onComplete(any -> {
+        answer.onComplete(any -> {
             vertx.cancelTimer(patience);
             heard.tryComplete();
         });
         return heard.future();
+    }
+
+    /** Sends a request as {@link WebRequests#send} does, with this client's limit on answers. */
+    Future<HttpResponse<Buffer>> byWebClient(
+            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions request, Buffer body) {
+        return WebRequests.send(http, connect, request, body, options.maxAnswerBytes());
     }
 
     /** Asks those that failed and have rested whether they answer again, beside the requests that go to others meanwhile. */

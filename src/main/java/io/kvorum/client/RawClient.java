@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.json.ArrayItems;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -74,7 +75,7 @@ public final class RawClient {
 
     /** {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}}, the preferred replica first. */
     public Future<JsonObject> owners(String key) {
-        return Requests.guarded(() -> get("/cluster/owners/" + Keys.encode(key)));
+        return getOfKey("/cluster/owners/", key, answer -> answer.about(key, answer.json(), false));
     }
 
     /**
@@ -139,23 +140,28 @@ public final class RawClient {
     public Future<List<String>> batch(List<String> items) {
         return items.stream().anyMatch(item -> item.contains("\n"))
                 ? batch("application/json", "[" + String.join(",", items) + "]", RawClient::elements)
-                : batch(
-                        NDJSON,
-                        String.join("\n", items),
-                        lines -> List.of(lines.toString().split("\n")));
+                : batch(NDJSON, String.join("\n", items), lines -> wholeLines(lines, items));
     }
 
     private Future<List<String>> batch(String type, String body, Function<Buffer, List<String>> outcomes) {
         return transport.send(
-                new HttpCall<>(
-                        HttpMethod.POST,
-                        "/kv",
-                        Map.of(),
-                        Map.of("Accept", type, "Content-Type", type),
-                        Buffer.buffer(body),
-                        true,
-                        ok(true, answer -> outcomes.apply(answer.body()))),
+                HttpCall.ofBatch(type, Buffer.buffer(body), true, ok(true, answer -> outcomes.apply(answer.body()))),
                 null);
+    }
+
+    /** Throws unless each item has its outcome: a proxy may pass on an answer that was cut as if it were whole. */
+    private static List<String> wholeLines(Buffer answer, List<String> items) {
+        List<String> lines = answer.toString().lines().toList();
+        long expected = items.stream().filter(item -> !item.isBlank()).count();
+        if (lines.size() < expected || (expected > 0 && !isOutcome(lines.get(lines.size() - 1)))) {
+            throw new IllegalArgumentException("The answer ends before the last of " + expected + " outcomes");
+        }
+        return lines;
+    }
+
+    private static boolean isOutcome(String line) {
+        return JsonObjects.read("The answer", line.getBytes(StandardCharsets.UTF_8))
+                .containsKey("status");
     }
 
     private static List<String> elements(Buffer array) {
@@ -192,9 +198,7 @@ public final class RawClient {
      * {@link RejectedException} when the node holds none.
      */
     public Future<String> fetch(String key) {
-        return Requests.guarded(
-                () -> get("/internal/fetch/" + Keys.encode(key), "application/json", answer -> answer.body()
-                        .toString()));
+        return getOfKey("/internal/fetch/", key, answer -> answer.body().toString());
     }
 
     /** Frees the connections; requests in flight fail. */
@@ -210,6 +214,12 @@ public final class RawClient {
         Map<String, String> headers = Map.of("Accept", accept);
         return transport.send(
                 new HttpCall<>(HttpMethod.GET, path, Map.of(), headers, null, false, ok(false, parser)), null);
+    }
+
+    private <T> Future<T> getOfKey(String route, String key, Function<HttpCall.Answer, T> parser) {
+        Map<String, String> headers = Map.of("Accept", "application/json");
+        return Requests.guarded(() -> transport.send(
+                HttpCall.ofKey(HttpMethod.GET, route, key, Map.of(), headers, null, ok(false, parser)), null));
     }
 
     private Future<JsonObject> post(String path, JsonObject body) {

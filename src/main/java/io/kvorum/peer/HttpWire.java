@@ -6,9 +6,11 @@ import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.runtime.WebRequests;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClient;
@@ -22,13 +24,18 @@ import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
- * Calls over the HTTP client of Vert.x. A forwarded write keeps its connection while the peer waits for other replicas, so
- * forwards have connections of their own: what the peer answers by itself never waits for them.
+ * Calls over HTTP: those of discovery by Vert.x Web Client, all others by the core client below it. A forwarded write keeps its
+ * connection while the peer waits for other replicas, so forwards have connections of their own: what the peer answers by itself never
+ * waits for them.
  */
 public final class HttpWire implements Wire, AutoCloseable {
     private static final int OK = 200;
+    /** Far more than any member list takes. Whoever answers at a configured address need not be a node. */
+    private static final int MAX_DISCOVERY_BYTES = 16 << 20;
 
     private final HttpClient client;
     private final HttpClient forwards;
@@ -71,32 +78,66 @@ public final class HttpWire implements Wire, AutoCloseable {
 
     private Future<Reply> send(Call call) {
         HostAndPort target = target(call.address());
+        RequestOptions options = new RequestOptions()
+                .setMethod(HttpMethod.valueOf(call.method()))
+                .setHost(target.host())
+                .setPort(target.port())
+                .setURI(call.path())
+                .setTimeout(call.timeoutMillis());
+        return (Scout.PATHS.contains(call.path()) ? byWebClient(call, options) : byCoreClient(call, options))
+                .recover(failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
+    }
+
+    private Future<Reply> byCoreClient(Call call, RequestOptions options) {
+        return connect(call, options)
+                .compose(request -> call.body() == null ? request.send() : request.send(call.body()))
+                .compose(response -> {
+                    noteWhoAnswered(call, options, response);
+                    boolean isCertified = isCertified(call, response);
+                    return response.body()
+                            .map(body -> new HttpReply(response.statusCode(), response.headers(), body, isCertified));
+                });
+    }
+
+    private Future<Reply> byWebClient(Call call, RequestOptions options) {
+        // Web Client's answer does not tell its connection, which may be closed by the time the body is there.
+        AtomicBoolean isCertified = new AtomicBoolean();
+        Function<RequestOptions, Future<HttpClientRequest>> connect = asked -> connect(call, asked)
+                .onSuccess(request -> request.response().onSuccess(response -> {
+                    noteWhoAnswered(call, options, response);
+                    isCertified.set(isCertified(call, response));
+                }));
+        return WebRequests.send(client, connect, options, call.body(), MAX_DISCOVERY_BYTES)
+                .map(response ->
+                        new HttpReply(response.statusCode(), response.headers(), response.body(), isCertified.get()));
+    }
+
+    private void noteWhoAnswered(Call call, RequestOptions options, HttpClientResponse response) {
+        if (!isWhoWasMeant(call, response)) {
+            addresses.tryLast(
+                    options.getHost(),
+                    response.request().connection().remoteAddress().hostAddress());
+        }
+    }
+
+    private boolean isCertified(Call call, HttpClientResponse response) {
+        return dialer.isCertified(
+                response.request().connection(), call.headers().get(InternalHeaders.RECEIVER));
+    }
+
+    /** A request with the call's headers, of which nothing is sent yet. */
+    private Future<HttpClientRequest> connect(Call call, RequestOptions options) {
         boolean forward = PeerCalls.isForward(call.path());
-        return connect(call, target, forward ? forwards : client)
+        return connect(call, options, forward ? forwards : client)
                 .compose(
                         request -> {
                             call.headers().forEach(request::putHeader);
                             if (call.contentType() != null) {
                                 request.putHeader(HttpHeaders.CONTENT_TYPE, call.contentType());
                             }
-                            return call.body() == null ? request.send() : request.send(call.body());
+                            return Future.succeededFuture(request);
                         },
-                        failure -> Future.failedFuture(unsent(failure, forward)))
-                .compose(
-                        response -> {
-                            if (!isWhoWasMeant(call, response)) {
-                                String address = response.request()
-                                        .connection()
-                                        .remoteAddress()
-                                        .hostAddress();
-                                addresses.tryLast(target.host(), address);
-                            }
-                            boolean isCertified = dialer.isCertified(
-                                    response.request().connection(),
-                                    call.headers().get(InternalHeaders.RECEIVER));
-                            return response.body().map(body -> new HttpReply(response, body, isCertified));
-                        },
-                        failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
+                        failure -> Future.failedFuture(unsent(failure, forward)));
     }
 
     /**
@@ -108,20 +149,14 @@ public final class HttpWire implements Wire, AutoCloseable {
         return node == null ? response.statusCode() == OK : node.equals(response.getHeader(InternalHeaders.NODE));
     }
 
-    private Future<HttpClientRequest> connect(Call call, HostAndPort target, HttpClient through) {
-        RequestOptions options = new RequestOptions()
-                .setMethod(HttpMethod.valueOf(call.method()))
-                .setHost(target.host())
-                .setPort(target.port())
-                .setURI(call.path())
-                .setTimeout(call.timeoutMillis());
+    private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient through) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
-        if (isLiteral(target.host())) {
+        if (isLiteral(options.getHost())) {
             return dialer.dial(through, options, node);
         }
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
         return addresses
-                .of(target.host(), call.timeoutMillis())
+                .of(options.getHost(), call.timeoutMillis())
                 .compose(found -> connect(options, through, node, found, deadlineNanos));
     }
 
@@ -162,15 +197,10 @@ public final class HttpWire implements Wire, AutoCloseable {
         return HostAndPort.create(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    private record HttpReply(HttpClientResponse response, Buffer body, boolean isCertified) implements Reply {
-        @Override
-        public int status() {
-            return response.statusCode();
-        }
-
+    private record HttpReply(int status, MultiMap headers, Buffer body, boolean isCertified) implements Reply {
         @Override
         public String header(String name) {
-            return response.getHeader(name);
+            return headers.get(name);
         }
     }
 

@@ -14,12 +14,18 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Looks who is at an address before this node belongs to anybody. A look tells neither this node's address nor its life nor
  * its member list, so it changes nothing where it arrives.
  */
 public final class Scout {
+    private static final String JOIN = "/cluster/join";
+
+    /** What discovery calls. {@link HttpWire} sends these by Web Client. */
+    static final Set<String> PATHS = Set.of(PeerCalls.TOPOLOGY.route().path(), JOIN);
+
     private static final long LONGEST_LOOK_MILLIS = 1_000;
     /** The member answers when it has told all others, and waits its own time for those that do not answer. */
     private static final int JOIN_TIMEOUTS = 5;
@@ -109,7 +115,7 @@ public final class Scout {
         headers.put(InternalHeaders.LEVEL, levels);
         Buffer body = Buffer.buffer("{\"id\":\"" + settings.self() + "\",\"address\":\"" + settings.address() + "\"}");
         long timeout = JOIN_TIMEOUTS * settings.peerTimeoutMillis();
-        return wire.call(new Wire.Call("POST", address, "/cluster/join", headers, "application/json", body, timeout))
+        return wire.call(new Wire.Call("POST", address, JOIN, headers, "application/json", body, timeout))
                 .compose(reply -> reply.status() / 100 == 2
                         ? Future.<Void>succeededFuture()
                         : Future.failedFuture(PeerHttp.problem(reply)))

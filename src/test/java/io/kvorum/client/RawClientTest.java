@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RawClientTest {
     private final JsonObject answer = new JsonObject().put("some", "answer");
@@ -73,6 +76,53 @@ class RawClientTest {
                 .contains("prefix=a%20", "after=%C3%BC%26", "limit=7", "values=true");
         node.override(request -> request.response().end("{\"status\": 200}\n{\"status\":400}\n"));
         assertThat(await(client.batch(List.of("{}", "{}")))).containsExactly("{\"status\": 200}", "{\"status\":400}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "{\"status\":200}\n",
+                "{\"status\":200}\n{\"status\":2",
+                "{\"status\":200}\n{\"error\":{\"status\":503}}\n"
+            })
+    void a_batch_whose_cut_answer_looks_whole_has_an_unknown_outcome(String cut) {
+        node.override(request -> request.response().end(cut));
+        assertThat(failure(client.batch(List.of("{}", "{}")), UnknownOutcomeException.class))
+                .hasMessageContaining("cut short");
+    }
+
+    @Test
+    void an_answer_that_breaks_off_or_has_no_end_is_none() {
+        node.override(request -> request.response()
+                .setChunked(true)
+                .write("kvorum_keys 1\n")
+                .onComplete(sent -> request.connection().close()));
+        failure(client.metrics(), UnavailableException.class);
+
+        RawClient modest =
+                RawClient.http(vertx, KvClientOptions.of(node.endpoint()).maxAnswerBytes(2_000));
+        node.override(request -> request.response().setChunked(true).write(Buffer.buffer(new byte[2_001])));
+        assertThat(failure(modest.metrics(), UnavailableException.class))
+                .hasMessageContaining("longer than 2000 bytes");
+        await(modest.close());
+    }
+
+    @Test
+    void a_redirect_is_not_followed() {
+        FakeHttpNode other = FakeHttpNode.start(vertx);
+        node.override(request -> request.response()
+                .setStatusCode(302)
+                .putHeader("Location", "http://" + other.endpoint() + "/health")
+                .end());
+        assertThat(failure(client.health(), RejectedException.class).status()).isEqualTo(302);
+        assertThat(other.requests()).isEmpty();
+    }
+
+    @Test
+    void a_change_of_members_that_reached_nobody_was_not_applied() {
+        node.stop();
+        failure(client.join("node4", "localhost:8083"), UnavailableException.class);
     }
 
     @Test

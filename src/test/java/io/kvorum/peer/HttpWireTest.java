@@ -18,8 +18,10 @@ import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.PoolOptions;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpWireTest {
     private static final String PING = "/internal/ping";
+    private static final String TOPOLOGY = "/internal/topology";
     private static final String SILENT = "/internal/fetch";
     private static final String FORWARD = "/internal/coordinate";
     private static final long PATIENCE = 30_000;
@@ -58,7 +61,7 @@ class HttpWireTest {
 
     private final HttpServer peer = await(vertx.createHttpServer()
             .requestHandler(request -> {
-                if (request.path().equals(PING)) {
+                if (request.path().equals(PING) || request.path().equals(TOPOLOGY)) {
                     request.response().end(request.getHeader("Host"));
                 } else {
                     held.complete();
@@ -127,6 +130,20 @@ class HttpWireTest {
     void a_peer_is_found_by_any_address_of_its_name_whatever_the_name_server_of_vertx_says(String host) {
         Wire.Reply reply = await(call(host, PING, PATIENCE));
         assertThat(reply.body().toString()).startsWith(host.replaceFirst("\\.$", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pods.example", "127.0.0.1"})
+    void discovery_tries_all_addresses_and_gives_up_on_silence(String host) {
+        assertThat(await(call(host, TOPOLOGY, PATIENCE)).body().toString()).startsWith(host);
+        Throwable silence =
+                await(call(host, "/cluster/join", 100).transform(call -> Future.succeededFuture(call.cause())));
+        assertThat(silence).isInstanceOfAny(TimeoutException.class, ConnectTimeoutException.class);
+    }
+
+    @Test
+    void discovery_that_finds_nobody_has_certainly_sent_nothing() {
+        failure(call("127.0.0.9", TOPOLOGY, PATIENCE), ConnectException.class);
     }
 
     @ParameterizedTest

@@ -96,10 +96,14 @@ class TlsDialerTest {
     }
 
     private Future<Wire.Reply> reply(String host, String node) {
+        return reply(host, node, "/");
+    }
+
+    private Future<Wire.Reply> reply(String host, String node, String path) {
         Wire.Call call = new Wire.Call(
                 "GET",
                 host + ":" + peer.port(),
-                "/",
+                path,
                 node == null ? Map.of() : Map.of(InternalHeaders.RECEIVER, node),
                 null,
                 null,
@@ -134,6 +138,15 @@ class TlsDialerTest {
 
         assertUnsent(call(), "needs localhost among");
         assertUnsent(call("127.0.0.1", "node2"), "needs 127.0.0.1 among");
+    }
+
+    @Test
+    void discovery_checks_the_certificate_before_it_sends_anything() {
+        start("required", authority.node("node3"));
+
+        assertUnsent(reply("localhost", "node2", "/cluster/join").mapEmpty(), "node3");
+        assertThat(await(reply("localhost", null, "/cluster/join")).isCertified())
+                .isTrue();
     }
 
     @Test

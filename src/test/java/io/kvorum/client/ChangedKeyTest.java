@@ -1,0 +1,36 @@
+package io.kvorum.client;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.KeyChecksum;
+import io.vertx.core.Vertx;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ChangedKeyTest {
+    private final Vertx vertx = Vertx.vertx();
+
+    @AfterEach
+    void close() {
+        await(vertx.close());
+    }
+
+    @Test
+    void the_checksum_is_the_crc_32_that_other_languages_have() {
+        assertThat(KeyChecksum.of("123456789")).isEqualTo("cbf43926");
+    }
+
+    @Test
+    void the_answer_of_a_node_that_ignores_the_checksum_shows_that_another_key_was_hit() {
+        FakeHttpNode node = FakeHttpNode.start(vertx);
+        node.override(request -> request.response().end("{\"key\":\"b\",\"value\":\"of b\"}"));
+        KvClient client = KvClient.http(vertx, KvClientOptions.of(node.endpoint()));
+
+        assertThat(failure(client.get("a/../b"), RejectedException.class)).hasMessageContaining("read the key \"b\"");
+        assertThat(failure(client.put("a/../b", "v"), UnknownOutcomeException.class))
+                .hasMessageContaining("wrote the key \"b\"");
+        failure(client.delete("a/../b"), UnknownOutcomeException.class);
+    }
+}
