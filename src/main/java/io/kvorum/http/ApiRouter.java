@@ -9,8 +9,10 @@ import io.kvorum.http.guard.WebPages;
 import io.kvorum.http.server.Audience;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.request.KeyChecksum;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -27,6 +29,8 @@ final class ApiRouter implements Handler<HttpServerRequest> {
 
     /** Where there is no key behind the slash, all keys are meant. */
     private static final String ALL = "/kv/";
+
+    private static final CharSequence KEY_CHECKSUM = HttpHeaders.createOptimized(KeyChecksum.HEADER);
 
     /** The calls by which a node becomes known. They show no keys; all others are for members alone. */
     private static final Map<PeerCall<?, ?>, Need> FIRST_CALLS = Map.of(
@@ -126,18 +130,28 @@ final class ApiRouter implements Handler<HttpServerRequest> {
             return;
         }
         RequestTarget target = RequestTarget.of(request.uri());
-        if (target.path().equals(ALL) && (all.takes(request.method()) || WebPages.asksBeforehand(request))) {
+        ApiPath path = keyed(target);
+        String checksum = request.getHeader(KEY_CHECKSUM);
+        if (checksum != null && (path == null || !RequestKeys.isUnchanged(target.rawKey(path.pattern()), checksum))) {
+            exchanges.refuse(path == null ? unknown : path, request, RequestKeys.changed());
+        } else if (target.path().equals(ALL) && (all.takes(request.method()) || WebPages.asksBeforehand(request))) {
             exchanges.run(all, request, target);
-            return;
+        } else if (path != null) {
+            exchanges.run(path, request, target);
+        } else {
+            router.handle(request);
         }
+    }
+
+    /** The path that ends in a key; null when the target is none of these. */
+    private ApiPath keyed(RequestTarget target) {
         for (ApiPath path : keyed) {
             int prefix = path.pattern().length() - KEY.length();
             if (target.path().regionMatches(0, path.pattern(), 0, prefix)) {
-                exchanges.run(path, request, target);
-                return;
+                return path;
             }
         }
-        router.handle(request);
+        return null;
     }
 
     private void notFound(RoutingContext context) {

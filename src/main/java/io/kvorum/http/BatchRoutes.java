@@ -33,6 +33,9 @@ final class BatchRoutes {
 
     private static final String WHAT = "The body";
 
+    /** From a client that cannot know whether a proxy is on the way, and reads no answer before it has sent all. */
+    private static final String BUFFER = "X-Kvorum-Buffer";
+
     /** So much is checked in one turn of the loop. */
     private static final int CHECKED_BYTES = 256 * 1024;
 
@@ -77,7 +80,10 @@ final class BatchRoutes {
         exchange.requireBody();
         if (type.name().equals(MediaType.NDJSON_NAME)) {
             BatchAnswer answer = answer(exchange, others, accept, Form.LINES);
-            return answer.run(new BatchLines(exchange.lines(maxLine, answer::goOn)));
+            return isReadFirst(exchange)
+                    ? exchange.body(maxBody)
+                            .compose(body -> answer.run(new GivenItems(lines(JsonBodies.withoutMark(body)))))
+                    : answer.run(new BatchLines(exchange.lines(maxLine, answer::goOn)));
         }
         boolean unsaid = header == null || type.name().equals(MediaType.FORM_NAME);
         if (!unsaid && !type.isJson()) {
@@ -92,6 +98,14 @@ final class BatchRoutes {
                     : checked(new ArrayItems(WHAT, body))
                             .compose(items -> answer.run(new GivenItems(() -> array(items))));
         });
+    }
+
+    /** Whether all lines are read before the first is answered. nginx sends no more of a body once the answer has begun. */
+    private boolean isReadFirst(Exchange exchange) {
+        String length = exchange.header(HttpHeaders.CONTENT_LENGTH);
+        return length != null
+                && (exchange.isProxied() || "true".equals(exchange.header(BUFFER)))
+                && Long.parseLong(length.strip()) <= maxBody;
     }
 
     /** If the header were ignored, the items would replace what the client meant to protect. */

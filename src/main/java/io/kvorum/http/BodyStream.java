@@ -2,10 +2,14 @@ package io.kvorum.http;
 
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.server.BodyMemory;
+import io.kvorum.http.server.ResetOnClose;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.util.function.Supplier;
 
 /**
@@ -13,11 +17,14 @@ import java.util.function.Supplier;
  * little memory, and holds up nobody else.
  */
 final class BodyStream {
+    private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final BodyMemory memory;
     private final boolean surely;
     private final Supplier<Future<byte[]>> rest;
     private final Promise<Void> sent = Promise.promise();
+    /** Null unless the request came in HTTP/1.0, which has no chunks. */
+    private ResetOnClose reset;
 
     /**
      * Nothing is sent yet.
@@ -25,15 +32,22 @@ final class BodyStream {
      * @param surely whether the answer tells of writes, which are done: then it needs no leave to take memory
      * @param rest yields piece after piece, null after the last
      */
-    BodyStream(HttpServerResponse response, BodyMemory memory, boolean surely, Supplier<Future<byte[]>> rest) {
+    BodyStream(HttpServerRequest request, BodyMemory memory, boolean surely, Supplier<Future<byte[]>> rest) {
         this.surely = surely;
-        this.response = response;
+        this.request = request;
+        this.response = request.response();
         this.memory = memory;
         this.rest = rest;
     }
 
     /** Sends all of it; fails when a piece could not be made or sent, and then the body has no end. */
     Future<Void> send(byte[] first) {
+        if (request.version() == HttpVersion.HTTP_1_0) {
+            reset = ResetOnClose.of(request.connection());
+            // Vert.x grants a wish for keep-alive just before this handler runs, although only a close can end the
+            // body.
+            response.headersEndHandler(last -> response.headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
+        }
         write(first);
         return sent.future();
     }
@@ -63,11 +77,19 @@ final class BodyStream {
         rest.get()
                 .onSuccess(piece -> {
                     if (piece == null) {
-                        response.end().onComplete(sent);
+                        end().onComplete(sent);
                     } else {
                         write(piece);
                     }
                 })
                 .onFailure(sent::fail);
+    }
+
+    private Future<Void> end() {
+        if (reset == null) {
+            return response.end();
+        }
+        reset.cancel();
+        return response.end().onComplete(ended -> request.connection().close());
     }
 }

@@ -79,6 +79,11 @@ interface Exchange {
     /** Whether the request says that it has a body, be it an empty one. */
     boolean declaresBody();
 
+    /** Whether the request shows signs of a proxy: one of their headers, or HTTP/1.0, in which nginx asks by default. */
+    default boolean isProxied() {
+        return false;
+    }
+
     /** Refuses a request without a body, be it an empty one: throws {@link KvorumException} LENGTH_REQUIRED. */
     default void requireBody() {
         if (!declaresBody()) {

@@ -2,6 +2,7 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.RequestRules;
 
 /**
@@ -21,5 +22,27 @@ final class RequestKeys {
         } catch (IllegalArgumentException e) {
             throw new KvorumException(FailureCode.INVALID_KEY, "The key in the path is malformed: " + e.getMessage());
         }
+    }
+
+    /**
+     * Whether this is the key that the client sent.
+     *
+     * @param checksum what the header {@link KeyChecksum#HEADER} says
+     */
+    static boolean isUnchanged(String raw, String checksum) {
+        try {
+            return KeyChecksum.of(PercentEncoding.decode(raw)).equalsIgnoreCase(checksum);
+        } catch (IllegalArgumentException decodedOnTheWay) {
+            return false;
+        }
+    }
+
+    /** The refusal of a request whose path has another key than its client sent, or none any more. */
+    static KvorumException changed() {
+        return new KvorumException(
+                FailureCode.INVALID_KEY,
+                "The path does not hold the key that the client sent (" + KeyChecksum.HEADER
+                        + "), so nothing was done. A proxy has changed the path, and must pass it on as it is: in nginx,"
+                        + " write proxy_pass without a path or a slash at its end");
     }
 }

@@ -17,6 +17,11 @@ record RequestTarget(String path, String query) {
                 : new RequestTarget(target.substring(0, question), target.substring(question + 1));
     }
 
+    /** What stands in the path in place of the {@code :key} at the end of a pattern that it matches. */
+    String rawKey(String pattern) {
+        return path.substring(pattern.length() - ApiRouter.KEY.length());
+    }
+
     /** Servers must take {@code GET http://host/path} too (RFC 9112, section 3.2.2). */
     private static String withoutAuthority(String uri) {
         String start = uri.substring(0, Math.min(8, uri.length())).toLowerCase(Locale.ROOT);

@@ -7,6 +7,7 @@ import io.kvorum.http.guard.Visit;
 import io.kvorum.http.server.BodyLines;
 import io.kvorum.http.server.BodyReader;
 import io.kvorum.http.server.Connections;
+import io.kvorum.http.server.TlsState;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
 import io.netty.buffer.Unpooled;
@@ -44,6 +45,8 @@ final class ServerExchange implements Exchange {
     private static final int UNKNOWN = FailureCode.OUTCOME_UNKNOWN.status();
 
     private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
+
+    private static final List<String> PROXY_HEADERS = List.of("X-Forwarded-For", "X-Real-IP", "Forwarded", "Via");
 
     private final Exchanges owner;
     private final HttpServerRequest request;
@@ -140,7 +143,7 @@ final class ServerExchange implements Exchange {
 
     @Override
     public String rawKey() {
-        return target.path().substring(path.pattern().length() - ApiRouter.KEY.length());
+        return target.rawKey(path.pattern());
     }
 
     @Override
@@ -189,6 +192,12 @@ final class ServerExchange implements Exchange {
         return request.version() == HttpVersion.HTTP_2
                 || header(HttpHeaders.CONTENT_LENGTH) != null
                 || header(HttpHeaders.TRANSFER_ENCODING) != null;
+    }
+
+    @Override
+    public boolean isProxied() {
+        return request.version() == HttpVersion.HTTP_1_0
+                || PROXY_HEADERS.stream().anyMatch(request.headers()::contains);
     }
 
     @Override
@@ -268,6 +277,16 @@ final class ServerExchange implements Exchange {
     }
 
     void answer(Answer answer) {
+        if (answer.rest() != null && request.version() == HttpVersion.HTTP_1_0 && !method().equals(HttpMethod.HEAD)) {
+            new CollectedAnswer(this, answer, TlsState.of(request.connection()) != null, this::takeMemory)
+                    .collect()
+                    .onComplete(this::send, this::fail);
+        } else {
+            send(answer);
+        }
+    }
+
+    private void send(Answer answer) {
         if (ended) {
             return;
         }
@@ -367,7 +386,7 @@ final class ServerExchange implements Exchange {
             response.setChunked(true);
             return method().equals(HttpMethod.HEAD)
                     ? response.end()
-                    : new BodyStream(response, owner.memory(), mayWrite(), answer.rest())
+                    : new BodyStream(request, owner.memory(), mayWrite(), answer.rest())
                             .send(answer.parts().get(0));
         }
         response.putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(answer.length()));

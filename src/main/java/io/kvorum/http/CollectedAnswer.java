@@ -1,0 +1,89 @@
+package io.kvorum.http;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Collects a streamed answer for HTTP/1.0, which has no chunks. With a length, every reader and every proxy notices when it is cut. A
+ * longer one stays a stream, of which only a reset tells that it was cut ({@link BodyStream}). Used on one event loop.
+ */
+final class CollectedAnswer {
+    static final int MAX_BYTES = 8 << 20;
+
+    private final Exchange exchange;
+    private final Answer stream;
+    private final boolean overTls;
+    private final LongConsumer memory;
+    private final Queue<byte[]> pieces = new ArrayDeque<>();
+    private final Promise<Answer> answer = Promise.promise();
+    private long bytes;
+
+    /** @param memory is told how many bytes more wait here, and may refuse by a {@link KvorumException} */
+    CollectedAnswer(Exchange exchange, Answer stream, boolean overTls, LongConsumer memory) {
+        this.exchange = exchange;
+        this.stream = stream;
+        this.overTls = overTls;
+        this.memory = memory;
+    }
+
+    /** Yields what is to be sent instead of the stream. Never fails for a batch, whose answers tell of writes that are done. */
+    Future<Answer> collect() {
+        add(stream.parts().get(0));
+        return answer.future();
+    }
+
+    private void add(byte[] piece) {
+        if (piece == null) {
+            answer.complete(new Answer(stream.status(), stream.contentType(), List.copyOf(pieces)));
+            return;
+        }
+        pieces.add(piece);
+        bytes += piece.length;
+        try {
+            requireRoom(piece.length);
+        } catch (KvorumException noRoom) {
+            // Over TLS nginx takes a reset for an orderly end, and nothing else shows that a list is whole.
+            if (overTls && !exchange.mayWrite()) {
+                answer.fail(noRoom);
+            } else {
+                streamThen(stream.rest());
+            }
+            return;
+        }
+        exchange.keepOpen();
+        stream.rest().get().onComplete(this::add, this::failed);
+    }
+
+    private void requireRoom(int more) {
+        if (bytes > MAX_BYTES) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "The list has more than " + MAX_BYTES
+                            + " bytes, and in HTTP/1.0 over TLS it could be cut unnoticed."
+                            + " Ask in HTTP/1.1 (in nginx: proxy_http_version 1.1), or for parts with limit and after");
+        }
+        memory.accept(more);
+    }
+
+    private void failed(Throwable failure) {
+        if (exchange.mayWrite()) {
+            streamThen(() -> Future.failedFuture(failure));
+        } else {
+            answer.fail(failure);
+        }
+    }
+
+    private void streamThen(Supplier<Future<byte[]>> rest) {
+        answer.complete(Answer.stream(
+                stream.contentType(),
+                pieces.remove(),
+                () -> pieces.isEmpty() ? rest.get() : Future.succeededFuture(pieces.remove())));
+    }
+}
