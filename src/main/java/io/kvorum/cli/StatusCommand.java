@@ -68,17 +68,25 @@ final class StatusCommand extends ClientCommand {
         return String.format(Locale.ROOT, "%.1f%%", shown * 100);
     }
 
-    /** A line below the table for each member that finds fault with its clock. */
+    /** A line below the table for each member whose clock is at fault. */
     private static String clocks(JsonObject status) {
         StringBuilder lines = new StringBuilder();
         for (Object member : status.getJsonArray("nodes", new JsonArray())) {
             JsonObject node = (JsonObject) member;
-            String detail = node.getJsonObject("clock", new JsonObject()).getString("detail");
+            String detail = clockFault(node);
             if (detail != null) {
                 lines.append("%n%nCheck the clock of %s. %s".formatted(node.getString("id"), detail));
             }
         }
         return lines.toString();
+    }
+
+    /** Null when there is none. A member that refuses the time in a signature tells no status, only that refusal. */
+    private static String clockFault(JsonObject node) {
+        String silence = node.getString("detail");
+        return silence != null && silence.contains("set the clocks")
+                ? "It differs so much from that of the node that was asked that the two refuse each other's signatures."
+                : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */

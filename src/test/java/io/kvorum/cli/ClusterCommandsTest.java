@@ -166,6 +166,17 @@ class ClusterCommandsTest extends CliTest {
     }
 
     @Test
+    void status_names_the_node_that_is_down_because_of_its_clock() {
+        JsonObject status = members.copy();
+        status.getJsonArray("nodes")
+                .getJsonObject(1)
+                .put("detail", "Its signature is 7200 s from this node's time: set the clocks of both nodes");
+        node.route("GET /cluster/status", 200, status);
+
+        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock of node-two. It differs");
+    }
+
+    @Test
     void status_says_once_what_conditional_writes_wait_for() {
         JsonObject status = members.copy();
         status.getJsonArray("nodes")

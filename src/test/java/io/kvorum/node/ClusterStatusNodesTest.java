@@ -43,6 +43,8 @@ class ClusterStatusNodesTest extends NodesTest {
                         assertThat(member.getLong("level")).isPositive();
                         assertThat(member.getJsonObject("voting"))
                                 .isEqualTo(JsonObject.of("list", "0.1", "state", "ready", "detail", null));
+                        assertThat(member.getJsonObject("clock").getString("state"))
+                                .isEqualTo("ok");
                         assertThat(member.getLong("diskUsedBytes")).isPositive();
                         assertThat(member.getLong("diskFreeBytes")).isPositive();
                         assertThat(member.getLong("memoryUsedBytes")).isBetween(1L, member.getLong("memoryLimitBytes"));
