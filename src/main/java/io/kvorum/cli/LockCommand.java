@@ -5,6 +5,7 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.port.Clock;
 import io.kvorum.recipe.KvLock;
@@ -166,32 +167,42 @@ final class LockCommand extends ClientCommand {
         while (true) {
             try {
                 return Optional.of(session.await(shared.lock(name, options.maxWait(step))));
-            } catch (LockHeldException | UnavailableException | UnknownOutcomeException e) {
+            } catch (LockHeldException | UnavailableException | UnknownOutcomeException | ConflictException e) {
                 if (signals.peek().isPresent()) {
                     return Optional.empty();
                 }
                 Duration left = options.maxWait().minusNanos(clock.nanoTime() - startNanos);
-                // If no node answers from the start, the address is most likely wrong, and a wait without a limit would
-                // never end.
-                boolean hopeless = wait == null
-                        && told == null
-                        && e instanceof UnavailableException silence
-                        && silence.status() == 0;
-                if (hopeless || left.isNegative()) {
-                    throw e instanceof LockHeldException
-                            ? new CliException(Exit.CONFLICT, "lock_held", e.getMessage())
-                            : e;
+                if (left.isNegative() || isHopeless(e, told == null)) {
+                    throw reported(e);
                 }
                 if (told != e.getClass()) {
                     told = e.getClass();
                     console().tell("Waiting: " + e.getMessage());
                 }
                 step = left.compareTo(STEP) < 0 ? left : STEP;
-            } catch (ConflictException e) {
-                // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
-                throw new CliException(Exit.ERROR, Failures.name(e), e.detail());
             }
         }
+    }
+
+    /**
+     * A wait without a limit might never end if the address is wrong, which is likely when no node answers from the start. The same goes
+     * for a cluster that nobody upgrades.
+     */
+    private boolean isHopeless(RuntimeException failure, boolean first) {
+        if (failure instanceof ConflictException refusal) {
+            return wait == null || !refusal.code().equals(Optional.of(FailureCode.LEVEL_NOT_REACHED));
+        }
+        return wait == null && first && failure instanceof UnavailableException silence && silence.status() == 0;
+    }
+
+    private static RuntimeException reported(RuntimeException failure) {
+        if (failure instanceof ConflictException refusal) {
+            // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
+            return new CliException(Exit.ERROR, Failures.name(refusal), refusal.detail());
+        }
+        return failure instanceof LockHeldException
+                ? new CliException(Exit.CONFLICT, "lock_held", failure.getMessage())
+                : failure;
     }
 
     private int run(KvLock lock, Duration grace, CaughtSignals signals) {

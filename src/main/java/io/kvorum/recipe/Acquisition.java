@@ -1,11 +1,14 @@
 package io.kvorum.recipe;
 
+import io.kvorum.client.ConflictException;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -91,11 +94,18 @@ final class Acquisition {
         });
     }
 
+    /** A new cluster reaches its level moments after it is ready, and an old one at the end of its upgrade. */
+    private static boolean awaitsLevel(Throwable failure) {
+        return failure instanceof ConflictException refusal
+                && refusal.code().equals(Optional.of(FailureCode.LEVEL_NOT_REACHED));
+    }
+
     private void failed(Throwable failure) {
         whenRefused.accept(failure);
         boolean late = failure instanceof TimeoutException;
         mayBeOurs |= late || failure instanceof UnknownOutcomeException;
-        boolean mayPass = late || failure instanceof LockHeldException || Retries.isTransient(failure);
+        boolean mayPass =
+                late || failure instanceof LockHeldException || Retries.isTransient(failure) || awaitsLevel(failure);
         long leftMillis = leftMillis();
         if (mayPass && leftMillis > 0) {
             asking = false;

@@ -168,9 +168,10 @@ class LockCommandTest extends CliTest {
         }
     }
 
-    @Test
-    void it_waits_for_the_voters_of_a_new_cluster() {
-        node.failWith(FailureCode.VOTERS_UNAVAILABLE);
+    @ParameterizedTest
+    @EnumSource(names = {"VOTERS_UNAVAILABLE", "LEVEL_NOT_REACHED"})
+    void it_waits_for_a_new_cluster(FailureCode why) {
+        node.failWith(why);
         CompletableFuture<Outcome> waiting =
                 CompletableFuture.supplyAsync(() -> lock("l --wait 1m --server " + node.endpoint() + " --", "true"));
         int before = node.requests().size();

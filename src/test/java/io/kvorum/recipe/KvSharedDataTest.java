@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.client.BatchRequest;
+import io.kvorum.client.FakeHttpNode;
 import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.MemoryKvClient;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.OneNode;
 import io.kvorum.testing.Seeds;
@@ -49,6 +52,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Public for the class that a map has to construct. */
 public class KvSharedDataTest {
@@ -262,6 +267,21 @@ public class KvSharedDataTest {
             kv.await(holder.unlock());
             assertThat(kv.await(data.lock("left", patient)).isHeld()).isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"VOTERS_UNAVAILABLE", "LEVEL_NOT_REACHED"})
+    void a_lock_waits_for_a_new_cluster(FailureCode why) {
+        FakeHttpNode node = FakeHttpNode.start(NODE.vertx());
+        node.failWith(why);
+        Future<KvLock> lock = KvSharedData.create(
+                        NODE.vertx(), KvClient.http(NODE.vertx(), KvClientOptions.of(node.endpoint())))
+                .lock("new", LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1)));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> lock.isComplete() || node.requests().size() > 3);
+        node.failWith(FailureCode.NEEDS_LWW);
+        assertThat(failure(lock, KvClientException.class).code()).contains(FailureCode.NEEDS_LWW);
     }
 
     @Test
