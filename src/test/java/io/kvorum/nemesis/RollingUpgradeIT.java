@@ -3,9 +3,11 @@ package io.kvorum.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.released.ReleasedJar;
+import io.kvorum.released.LwwKeys;
+import io.kvorum.released.Release;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
@@ -16,9 +18,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The nodes of a cluster are exchanged for those of another build, one by one and with their data, while clients work. With
@@ -35,22 +38,24 @@ class RollingUpgradeIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private static Path released;
+    private final List<String> sets = new ArrayList<>();
+
     private static Path today;
 
     @BeforeAll
     static void findJars() {
-        assumeTrue(ReleasedJar.isGiven(), ReleasedJar.HOW);
-        released = ReleasedJar.path();
+        assumeTrue(Release.areJarsGiven(), Release.HOW);
         today = Java.kvorumJar();
     }
 
-    @Test
-    void a_released_cluster_is_upgraded_and_taken_back_under_load_until_its_level_is_let_go() {
+    @ParameterizedTest
+    @EnumSource
+    void a_released_cluster_is_upgraded_and_taken_back_under_load_until_its_level_is_let_go(Release release) {
+        Path released = release.jar();
         Random random = new Random(Seeds.seed());
         NemesisSettings settings = new NemesisSettings(
                 3,
-                oneOf(ConflictPolicy.values(), random),
+                release.knowsConditions() ? ConflictPolicy.LWW : oneOf(ConflictPolicy.values(), random),
                 oneOf(RepairMode.values(), random),
                 TIMEOUT_MILLIS,
                 TIMEOUT_MILLIS / 2);
@@ -58,25 +63,40 @@ class RollingUpgradeIT {
             cluster.nodes().forEach(node -> cluster.exchange(node, released));
             cluster.start();
             Aftermath aftermath = new Aftermath(cluster, random);
+            checkAndAddKeys("at first: ", cluster, release);
 
             cluster.nodes().forEach(node -> cluster.exchange(node, today));
-            cluster.exchange(oneOf(cluster.nodes(), random), today, "--set=cluster.maxLevel=1");
-            restartAll("held", cluster, 1, random);
+            cluster.exchange(oneOf(cluster.nodes(), random), today, "--set=cluster.maxLevel=" + release.level());
+            restartAll("held", cluster, release.level(), random);
             aftermath.judge();
+            checkAndAddKeys("held: ", cluster, release);
 
             cluster.nodes().forEach(node -> cluster.exchange(node, released));
-            restartAll("back", cluster, 0, random);
+            restartAll("back", cluster, release.knowsConditions() ? release.level() : 0, random);
             aftermath.judge();
+            checkAndAddKeys("back: ", cluster, release);
 
             cluster.nodes().forEach(node -> cluster.exchange(node, today));
             restartAll("risen", cluster, HIGHEST, random);
             aftermath.judge();
+            checkAndAddKeys("risen: ", cluster, release);
 
             NemesisNode any = oneOf(cluster.nodes(), random);
             any.terminate();
             assertThat(cluster.refusal(any, released))
-                    .contains("identity.json has format " + HIGHEST
-                            + ", this version reads format 1: start the version that wrote it");
+                    .containsPattern("identity.json has format " + HIGHEST + ", this version reads .*" + release.level()
+                            + ": .*version");
+        }
+    }
+
+    /** Documents, ends and reserved keys, which the clients do not write, go from build to build too. */
+    private void checkAndAddKeys(String set, BuildsCluster cluster, Release release) {
+        if (release.knowsConditions()) {
+            LwwKeys keys = new LwwKeys();
+            List<NodeApi> nodes = cluster.nodes().stream().map(NemesisNode::api).toList();
+            keys.write(set, nodes);
+            sets.add(set);
+            sets.forEach(written -> nodes.forEach(node -> keys.assertFound(written, node)));
         }
     }
 

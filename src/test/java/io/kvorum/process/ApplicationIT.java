@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.config.BuildVersion;
+import io.kvorum.released.Release;
 import io.kvorum.testing.Java;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** An application with a pom of its own, in src/test/application, that depends on Kvorum as installed. */
 class ApplicationIT {
@@ -44,6 +49,25 @@ class ApplicationIT {
 
         assertThat(runApplication("-Polder-vertx"))
                 .contains("shop INFO shop.Shop Vert.x 5.0.10", "shop INFO shop.Shop apples: 12");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    @Tag("released")
+    void an_application_that_was_compiled_with_a_released_build_runs_with_this_one(Release release)
+            throws IOException, InterruptedException {
+        assumeTrue(Release.areJarsGiven(), Release.HOW);
+        Path sources = PROJECT.resolve("src/test/application/src/main");
+        Path classes = directory.resolve("classes");
+        copy(sources.resolve("resources"), classes);
+        String[] javac = {"-cp", release.jar().toString(), "-d", classes.toString(), sources + "/java/shop/Shop.java"};
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, javac))
+                .isZero();
+
+        String classPath = classes + File.pathSeparator + Java.kvorumJar();
+        assertThat(MavenRun.run(directory, Java.shortLived("-cp", classPath, "shop.Shop", directory + "/data")))
+                .contains("shop INFO shop.Shop apples: 12");
     }
 
     @Test

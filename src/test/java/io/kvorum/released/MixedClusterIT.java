@@ -6,60 +6,74 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvorum.config.BuildVersion;
+import io.kvorum.testing.Http;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes of the released build and of today's are members of one cluster: so does everybody upgrade, one node after the other. */
+/** Nodes of a released build and of today's are members of one cluster: so does everybody upgrade, one node after the other. */
 @Tag("released")
 class MixedClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int RACES = 30;
 
     @TempDir
     private Path directory;
 
-    private static Path released;
     private static Path today;
 
     @BeforeAll
     static void findJars() {
-        assumeTrue(ReleasedJar.isGiven(), ReleasedJar.HOW);
-        released = ReleasedJar.path();
+        assumeTrue(Release.areJarsGiven(), Release.HOW);
         today = Java.kvorumJar();
     }
 
-    private static void assertFoundByWayOfAll(String set, List<NodeApi> nodes) {
-        nodes.forEach(node -> SampleKeys.assertFound(set, node));
+    private static void assertFoundByWayOfAll(SampleKeys keys, String set, List<NodeApi> nodes) {
+        nodes.forEach(node -> keys.assertFound(set, node));
     }
 
-    @Test
-    void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either() {
-        try (NodeProcesses cluster = new NodeProcesses(directory, 3, 0)) {
+    @ParameterizedTest
+    @EnumSource
+    void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either(Release release) {
+        Path released = release.jar();
+        SampleKeys keys = release.keys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
             cluster.startFounders(released, today);
             List<NodeApi> all = cluster.founders();
-            SampleKeys.write("at first: ", all);
-            assertFoundByWayOfAll("at first: ", all);
-            assertNewRequestsAreRefused(cluster.api(2));
+            keys.write("at first: ", all);
+            assertFoundByWayOfAll(keys, "at first: ", all);
+            if (!release.knowsConditions()) {
+                assertNewRequestsAreRefused(cluster.api(2));
+            }
 
             cluster.kill(1);
-            SampleKeys.write("without the released one: ", all.subList(1, 3), "2");
+            keys.write("without the released one: ", all.subList(1, 3), "2");
             cluster.start(today, 1);
-            awaitHeldByAll("without the released one: ", all);
+            awaitHeldByAll(keys, "without the released one: ", all);
 
             cluster.stop(2);
-            SampleKeys.write("without the one of today: ", List.of(all.get(0), all.get(2)), "2");
+            keys.write("without the one of today: ", List.of(all.get(0), all.get(2)), "2");
             cluster.start(released, 2);
-            awaitHeldByAll("without the one of today: ", all);
+            awaitHeldByAll(keys, "without the one of today: ", all);
 
-            assertFoundByWayOfAll("at first: ", all);
-            assertFoundByWayOfAll("without the released one: ", all);
-            assertFoundByWayOfAll("without the one of today: ", all);
+            assertFoundByWayOfAll(keys, "at first: ", all);
+            assertFoundByWayOfAll(keys, "without the released one: ", all);
+            assertFoundByWayOfAll(keys, "without the one of today: ", all);
         }
     }
 
@@ -75,44 +89,132 @@ class MixedClusterIT {
                 .containsOnly("level_not_reached");
     }
 
-    private static void awaitHeldByAll(String set, List<NodeApi> nodes) {
-        await(set).atMost(PATIENCE).until(() -> SampleKeys.isHeldAlike(set, nodes));
+    private static void awaitHeldByAll(SampleKeys keys, String set, List<NodeApi> nodes) {
+        await(set).atMost(PATIENCE).until(() -> keys.isHeldAlike(set, nodes));
     }
 
-    @Test
-    void nodes_of_either_build_join_and_leave_by_way_of_the_other() {
-        try (NodeProcesses cluster = new NodeProcesses(directory, 3, 2)) {
+    @ParameterizedTest
+    @EnumSource
+    void nodes_of_either_build_join_and_leave_by_way_of_the_other(Release release) {
+        Path released = release.jar();
+        SampleKeys keys = release.keys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 2)) {
             cluster.startFounders(released, today);
-            SampleKeys.write("of three: ", cluster.founders());
+            keys.write("of three: ", cluster.founders());
 
             cluster.join(today, 4, 1);
             cluster.join(released, 5, 2);
             List<NodeApi> five =
                     List.of(cluster.api(1), cluster.api(2), cluster.api(3), cluster.api(4), cluster.api(5));
-            assertFoundByWayOfAll("of three: ", five);
+            assertFoundByWayOfAll(keys, "of three: ", five);
             // Each node is asked for keys that it has to pass on to others.
-            SampleKeys.write("of five: ", five);
-            assertFoundByWayOfAll("of five: ", five);
+            keys.write("of five: ", five);
+            assertFoundByWayOfAll(keys, "of five: ", five);
 
             cluster.leave(1, 4);
             cluster.leave(2, 5);
             List<NodeApi> three = five.subList(2, 5);
-            assertFoundByWayOfAll("of three: ", three);
-            assertFoundByWayOfAll("of five: ", three);
+            assertFoundByWayOfAll(keys, "of three: ", three);
+            assertFoundByWayOfAll(keys, "of five: ", three);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster(Release release) {
+        Path released = release.jar();
+        SampleKeys keys = release.keys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 1)) {
+            cluster.startFounders(released);
+            keys.write("of three: ", cluster.founders());
+
+            cluster.start(today, 4);
+            List<NodeApi> four = List.of(cluster.api(1), cluster.api(2), cluster.api(3), cluster.api(4));
+            assertFoundByWayOfAll(keys, "of three: ", four);
+            keys.write("of four: ", four);
+            assertFoundByWayOfAll(keys, "of four: ", four);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install(Release release) {
+        SampleKeys keys = new LwwKeys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
+            cluster.launch(today, 1);
+            cluster.start(today, 2);
+            assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
+
+            cluster.launch(release.jar(), 3);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.log(3))
+                    .contains("install version " + BuildVersion.read() + " or a newer one on node3"));
+            assertThat(cluster.api(2).put("text", "Ada", "?w=all").status()).isNotEqualTo(200);
+            assertThat(cluster.api(2).get("session").value()).isEqualTo("Ada");
+
+            cluster.stop(3);
+            cluster.start(today, 3);
+            keys.write("of three: ", cluster.founders());
+            assertFoundByWayOfAll(keys, "of three: ", cluster.founders());
         }
     }
 
     @Test
-    void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster() {
-        try (NodeProcesses cluster = new NodeProcesses(directory, 3, 1)) {
-            cluster.startFounders(released);
-            SampleKeys.write("of three: ", cluster.founders());
-
-            cluster.start(today, 4);
-            List<NodeApi> four = List.of(cluster.api(1), cluster.api(2), cluster.api(3), cluster.api(4));
-            assertFoundByWayOfAll("of three: ", four);
-            SampleKeys.write("of four: ", four);
-            assertFoundByWayOfAll("of four: ", four);
+    void conditions_ends_and_command_lines_work_across_the_builds() throws InterruptedException, ExecutionException {
+        Path released = Release.VERSION_0_2.jar();
+        LwwKeys keys = new LwwKeys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
+            cluster.startFounders(today, released);
+            keys.write("one: ", cluster.founders());
+            keys.assertConditionsHold("one: ", cluster.api(1), cluster.api(2));
+            keys.write("two: ", cluster.founders());
+            keys.assertConditionsHold("two: ", cluster.api(2), cluster.api(1));
+            assertOneWinsEachRace(cluster.founders());
+            assertEndedLockIsFree(cluster.api(1), cluster.api(2));
+            assertEndedLockIsFree(cluster.api(2), cluster.api(1));
+            assertCommandsWork(cluster, released, 1);
+            assertCommandsWork(cluster, today, 2);
         }
+    }
+
+    private static void assertOneWinsEachRace(List<NodeApi> nodes) throws InterruptedException, ExecutionException {
+        ExecutorService racers = Executors.newFixedThreadPool(nodes.size());
+        try {
+            for (int i = 0; i < RACES; i++) {
+                String key = "race" + i;
+                List<Integer> statuses = new ArrayList<>();
+                for (Future<Integer> ended : racers.invokeAll(nodes.stream()
+                        .<Callable<Integer>>map(node -> () -> create(node, key))
+                        .toList())) {
+                    statuses.add(ended.get());
+                }
+                assertThat(statuses).as(key).containsOnlyOnce(200).containsOnly(200, 412);
+            }
+        } finally {
+            racers.shutdownNow();
+        }
+    }
+
+    private static int create(NodeApi node, String keyAndQuery) {
+        return LwwKeys.served(() -> Http.put(node.base() + "/kv/" + keyAndQuery, "mine", "If-None-Match", "*"))
+                .status();
+    }
+
+    private static void assertEndedLockIsFree(NodeApi first, NodeApi second) {
+        String key = "lease" + first.base().getPort();
+        assertThat(create(first, key + "?ttl=200ms")).isEqualTo(200);
+        await().atMost(PATIENCE).until(() -> create(second, key) == 200);
+        assertThat(create(first, key)).isEqualTo(412);
+    }
+
+    /** @param at a node of the other build */
+    private static void assertCommandsWork(NodeProcesses cluster, Path jar, int at) {
+        String server = " --server " + cluster.address(at);
+        String key = "command/" + at;
+        cluster.command(jar, "put " + key + " Ada --if-absent --ttl 1h" + server);
+        assertThat(cluster.command(jar, "get " + key + server)).isEqualTo("Ada\n");
+        assertThat(cluster.command(jar, "export - --prefix " + key + server)).contains(key, "Ada", "expires");
+        assertThat(cluster.command(jar, "lock nightly" + server + " -- echo locked"))
+                .contains("locked");
+        assertThat(cluster.command(jar, "cluster status" + server)).contains("0.2.0", BuildVersion.read());
     }
 }

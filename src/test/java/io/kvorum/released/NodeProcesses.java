@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The nodes {@code node1}, {@code node2} and so on of one cluster, each a process that runs the jar of any build, with siblings
- * and at most three replicas. Closing it kills those that still run.
+ * The nodes {@code node1}, {@code node2} and so on of one cluster, each a process that runs the jar of any build, with at
+ * most three replicas. Closing it kills those that still run.
  */
 final class NodeProcesses implements AutoCloseable {
     /** Where they keep their data, each under its id. */
@@ -31,17 +31,20 @@ final class NodeProcesses implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
+    private final SampleKeys keys;
     private final int founders;
     private final List<Integer> ports;
     private final Map<Integer, KvorumProcess> running = new TreeMap<>();
     private final Set<Integer> left = new TreeSet<>();
 
     /**
+     * @param keys that they are to take
      * @param founders the first so many know each other from the start
      * @param others may join them
      */
-    NodeProcesses(Path directory, int founders, int others) {
+    NodeProcesses(Path directory, SampleKeys keys, int founders, int others) {
         this.directory = directory;
+        this.keys = keys;
         this.founders = founders;
         this.ports = FreePorts.some(founders + others);
     }
@@ -50,7 +53,7 @@ final class NodeProcesses implements AutoCloseable {
         return "node" + number;
     }
 
-    private String address(int number) {
+    String address(int number) {
         return "localhost:" + ports.get(number - 1);
     }
 
@@ -81,7 +84,8 @@ final class NodeProcesses implements AutoCloseable {
         awaitSettled();
     }
 
-    private void launch(Path jar, int number) {
+    /** Begins to start a founder, and waits for nothing. */
+    void launch(Path jar, int number) {
         List<String> peers = new ArrayList<>();
         for (int i = 1; i <= founders; i++) {
             if (i != number) {
@@ -112,14 +116,14 @@ final class NodeProcesses implements AutoCloseable {
         int quorum = copies / 2 + 1;
         List<String> arguments = new ArrayList<>(List.of("server", "--id", id(number), "--addr"));
         arguments.addAll(List.of(":" + ports.get(number - 1), "--data-dir", DATA));
-        SampleKeys.SETTINGS.forEach(setting -> arguments.addAll(List.of("--set", setting)));
+        keys.settings().forEach(setting -> arguments.addAll(List.of("--set", setting)));
         arguments.addAll(List.of("--n", "" + copies, "--w", "" + quorum, "--r", "" + quorum));
         arguments.addAll(more);
         running.put(number, KvorumProcess.run(jar, directory, arguments));
     }
 
     /** Returns when the members that run are ready, reach each other and hold all their keys. */
-    private void awaitSettled() {
+    void awaitSettled() {
         running.forEach((number, process) -> process.awaitReady(api(number)));
         await("settled").atMost(PATIENCE).until(() -> members().allMatch(this::isSettled));
     }
@@ -139,6 +143,19 @@ final class NodeProcesses implements AutoCloseable {
         });
         boolean holdsAll = api(number).health().body().path("reads").asText().equals("all");
         return holdsAll && members().allMatch(other -> reached.contains(id(other)));
+    }
+
+    /** What a node that runs has logged so far. */
+    String log(int number) {
+        return running.get(number).output();
+    }
+
+    /** Runs a command of any build, none of whose words has a space, to its success; yields all that it printed. */
+    String command(Path jar, String words) {
+        try (KvorumProcess process = KvorumProcess.run(jar, directory, List.of(words.split(" ")))) {
+            assertThat(process.awaitExit()).as(process.output()).isZero();
+            return process.output();
+        }
     }
 
     /** Ends a node as an operator does. */

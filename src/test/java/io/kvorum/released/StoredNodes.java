@@ -19,28 +19,29 @@ import java.util.zip.ZipOutputStream;
  * node. Half of the keys came before a graceful restart, and so are in a snapshot; the others are in the log, unless the nodes
  * ended gracefully.
  *
- * @param build the commit that wrote them
+ * @param build that wrote them
  * @param nodes how many
  * @param killed whether they ended by {@code kill -9}
  */
-record StoredNodes(String build, int nodes, boolean killed) {
+record StoredNodes(Release build, int nodes, boolean killed) {
     /** The sets of {@link SampleKeys} in them. */
     static final List<String> SETS = List.of("before a restart: ", "after it: ");
 
     private Path archive() {
         String name = nodes + (nodes == 1 ? "-node" : "-nodes") + (killed ? "-killed.zip" : "-stopped.zip");
-        return Forms.DIRECTORY.resolve(build).resolve(name);
+        return build.files().resolve(name);
     }
 
     /** Lets the jar of that build write them anew. */
-    void write(Path jar, Path scratch) throws IOException {
-        try (NodeProcesses cluster = new NodeProcesses(scratch, nodes, 0)) {
+    void write(Path scratch) throws IOException {
+        Path jar = build.jar();
+        try (NodeProcesses cluster = new NodeProcesses(scratch, build.keys(), nodes, 0)) {
             cluster.startFounders(jar);
             List<NodeApi> apis = cluster.founders();
-            SampleKeys.write(SETS.get(0), apis);
+            build.keys().write(SETS.get(0), apis);
             cluster.stopFounders();
             cluster.startFounders(jar);
-            SampleKeys.write(SETS.get(1), apis);
+            build.keys().write(SETS.get(1), apis);
             if (killed) {
                 cluster.killFounders();
             } else {
@@ -63,7 +64,7 @@ record StoredNodes(String build, int nodes, boolean killed) {
     }
 
     /** The content of each file by its name, which begins with the node's id and a slash. */
-    SortedMap<String, byte[]> files() throws IOException {
+    private SortedMap<String, byte[]> files() throws IOException {
         SortedMap<String, byte[]> files = new TreeMap<>();
         try (InputStream in = Files.newInputStream(archive());
                 ZipInputStream zip = new ZipInputStream(in)) {
@@ -72,6 +73,17 @@ record StoredNodes(String build, int nodes, boolean killed) {
             }
         }
         return files;
+    }
+
+    /** The content of each file of one node by its name. */
+    SortedMap<String, byte[]> filesOf(String node) throws IOException {
+        SortedMap<String, byte[]> own = new TreeMap<>();
+        files().forEach((name, content) -> {
+            if (name.startsWith(node + "/")) {
+                own.put(name.substring(node.length() + 1), content);
+            }
+        });
+        return own;
     }
 
     /** Puts them where nodes can start on them. */

@@ -1,0 +1,109 @@
+package io.kvorum.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.released.LwwKeys;
+import io.kvorum.released.Release;
+import io.kvorum.released.ReleasedFiles;
+import io.kvorum.testing.Http;
+import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.PublicList;
+import io.kvorum.testing.TestAccounts;
+import io.kvorum.testing.TestNodes;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The backup, the export and the accounts that the command line of 0.2.0 wrote are read whole. */
+class ReleasedFilesTest {
+    private static final Release RELEASE = Release.VERSION_0_2;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void writeWhenAsked(@TempDir Path scratch) throws IOException {
+        if (RELEASE.isToWrite()) {
+            ReleasedFiles.write(RELEASE, scratch);
+        }
+    }
+
+    private static String pinned(String name) throws IOException {
+        return Files.readString(RELEASE.files().resolve(name));
+    }
+
+    /** Yields the standard output of a command that succeeds. */
+    private static String kvorum(String... args) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int exit = Main.create(server -> 0).run(Console.of(InputStream.nullInputStream(), out, err, Map.of()), args);
+        assertThat(exit).as(err.toString(StandardCharsets.UTF_8)).isZero();
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"restore," + ReleasedFiles.BACKUP, "import," + ReleasedFiles.EXPORT})
+    void every_key_comes_back_with_its_type_and_its_end(String command, String file) {
+        try (TestNodes nodes = new TestNodes(directory)) {
+            nodes.start(1);
+
+            kvorum(command, RELEASE.files().resolve(file).toString(), "--server", nodes.address("node1"));
+
+            NodeApi node = new NodeApi(URI.create(nodes.url("node1", "/")));
+            new LwwKeys().assertFound(ReleasedFiles.SET, node);
+            JsonObject image = Http.get(nodes.url("node1", "/kv/image")).json();
+            assertThat(image.getString("valueBase64")).isEqualTo("/9gABw==");
+            assertThat(image.getString("contentType")).isEqualTo("image/jpeg");
+        }
+    }
+
+    @Test
+    void every_account_has_the_rights_that_it_was_given_also_after_a_change_of_the_file() throws IOException {
+        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(ReleasedFiles.ACCOUNTS));
+        kvorum("token", "create", "another", "--monitor", "--file", file.toString());
+        JsonObject tokens = new JsonObject(pinned(ReleasedFiles.TOKENS));
+        try (TestNodes nodes = new TestNodes(directory).with("access.accountsFile=" + file)) {
+            nodes.startUnmet("node1");
+            NodeApi nobody = new NodeApi(URI.create(nodes.url("node1", "/")));
+            NodeApi shop = nobody.withToken(tokens.getString("shop"));
+            NodeApi root = nobody.withToken(tokens.getString("root"));
+
+            assertThat(shop.put("shop/cart", "apples").status()).isEqualTo(200);
+            assertThat(shop.get("shop/cart").value()).isEqualTo("apples");
+            assertThat(shop.get("other").status()).isEqualTo(403);
+            assertThat(shop.ask("/metrics").status()).isEqualTo(403);
+            assertThat(root.get("shop/cart").value()).isEqualTo("apples");
+            assertThat(root.ask("/metrics").status()).isEqualTo(200);
+            assertThat(nobody.withToken(tokens.getString("gone")).get("a").status())
+                    .isEqualTo(401);
+            assertThat(nobody.get("a").status()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void the_list_of_accounts_has_every_member_that_it_had() throws IOException {
+        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(ReleasedFiles.ACCOUNTS));
+
+        String listed = kvorum("token", "list", "-o", "json", "--file", file.toString());
+
+        assertThat(members(listed)).containsAll(members(pinned(ReleasedFiles.LISTED)));
+        assertThat(listed).contains("\"till\"", "till.example.com");
+    }
+
+    private static Collection<String> members(String json) {
+        return PublicList.members(new JsonObject().put("list", Json.decodeValue(json)));
+    }
+}
