@@ -88,13 +88,21 @@ final class MemoryStore implements StorageListener {
         settle();
     }
 
-    void close() {
-        engine.close(failure -> {
-            if (failure != null) {
-                fail(failure);
-            }
-        });
+    /** Lets it take the forms of this level. */
+    void raise(int level) {
+        engine.raise(level, MemoryStore::failUnlessNull);
         settle();
+    }
+
+    void close() {
+        engine.close(MemoryStore::failUnlessNull);
+        settle();
+    }
+
+    private static void failUnlessNull(Throwable failure) {
+        if (failure != null) {
+            fail(failure);
+        }
     }
 
     private void settle() {

@@ -63,9 +63,10 @@ class RecordFormsTest {
         return new Sibling(new Dot(actor, counter), HybridTimestamp.of(1_763_846_033_123L, tick), valueOrNull);
     }
 
-    /** What a store says when it holds this record alone. */
-    private static String described(Record record) {
+    /** What a store at the level of that release says when it holds this record alone. */
+    static String described(Record record, Release release) {
         MemoryStore store = new MemoryStore();
+        store.raise(release.level());
         store.merge(record);
         long[] sections = store.engine().digests();
         int section = 0;
@@ -84,7 +85,7 @@ class RecordFormsTest {
         RECORDS.forEach((name, record) -> text.append("# ")
                 .append(name)
                 .append('\n')
-                .append(described(record))
+                .append(described(record, Release.VERSION_0_1))
                 .append("\n\n"));
         assertThat(text.toString()).isEqualTo(Forms.read("records.txt"));
     }
