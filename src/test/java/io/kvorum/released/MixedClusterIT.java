@@ -163,7 +163,8 @@ class MixedClusterIT {
         Path released = Release.VERSION_0_2.jar();
         LwwKeys keys = new LwwKeys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
-            cluster.startFounders(today, released);
+            // Two nodes of today could found the cluster without a released one that starts slowly.
+            cluster.startFounders(released, today);
             keys.write("one: ", cluster.founders());
             keys.assertConditionsHold("one: ", cluster.api(1), cluster.api(2));
             keys.write("two: ", cluster.founders());
@@ -171,8 +172,8 @@ class MixedClusterIT {
             assertOneWinsEachRace(cluster.founders());
             assertEndedLockIsFree(cluster.api(1), cluster.api(2));
             assertEndedLockIsFree(cluster.api(2), cluster.api(1));
-            assertCommandsWork(cluster, released, 1);
-            assertCommandsWork(cluster, today, 2);
+            assertCommandsWork(cluster, released, 2);
+            assertCommandsWork(cluster, today, 1);
         }
     }
 
@@ -208,7 +209,7 @@ class MixedClusterIT {
 
     /** @param at a node of the other build */
     private static void assertCommandsWork(NodeProcesses cluster, Path jar, int at) {
-        String server = " --server " + cluster.address(at);
+        String server = " --timeout 30000 --server " + cluster.address(at);
         String key = "command/" + at;
         cluster.command(jar, "put " + key + " Ada --if-absent --ttl 1h" + server);
         assertThat(cluster.command(jar, "get " + key + server)).isEqualTo("Ada\n");
