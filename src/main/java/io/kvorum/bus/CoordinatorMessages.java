@@ -11,6 +11,7 @@ import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.voters.VoterMessages.Consent;
 import io.kvorum.replication.voters.VoterMessages.Motion;
 import io.kvorum.replication.voters.VoterMessages.Pull;
@@ -57,6 +58,9 @@ public final class CoordinatorMessages {
 
     /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
     public record Purge(PurgeRequest request) implements AboutKeys<List<Boolean>> {}
+
+    /** The same for reserved keys: answered as {@link ReservedPurgeRequest} says. */
+    public record PurgeReserved(ReservedPurgeRequest request) implements AboutKeys<List<Boolean>> {}
 
     /** A client's question for a page of the cluster's keys. */
     public record ListKeys(ListRequest request) implements AboutNode<ListAnswer> {}

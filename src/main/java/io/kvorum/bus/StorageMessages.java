@@ -12,7 +12,9 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.storage.Appended;
+import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ContextToken;
@@ -152,7 +154,8 @@ public sealed interface StorageMessages {
     public record SaveVoter(VoterState state) implements StorageMessages, AboutNode<Void> {}
 
     /** Walk the records that have a promise; as {@link NextSlice}. */
-    public record NextReserved(Predicate<String> wanted, String cursor) implements StorageMessages, AboutNode<Slice> {}
+    public record NextReserved(Predicate<String> wanted, boolean digested, String cursor)
+            implements StorageMessages, AboutNode<Slice> {}
 
     /** Keep the levels across restarts; answered when they are on disk. */
     public record SaveLevels(Levels levels) implements StorageMessages, AboutNode<Void> {}
@@ -184,7 +187,7 @@ public sealed interface StorageMessages {
      * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
      * @param from 0 at first, and then the cursor of the slice before
      */
-    public record NextEnded(long untilMillis, int from) implements StorageMessages, AboutNode<Slice> {}
+    public record NextEnded(Ended kind, long untilMillis, int from) implements StorageMessages, AboutNode<Slice> {}
 
     /**
      * Some encoded records of a walk.
@@ -216,6 +219,15 @@ public sealed interface StorageMessages {
 
     /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
     public record Purge(PurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
+
+    /** Remove reserved keys, or say whether they may be removed: answered as {@link ReservedPurgeRequest} says. */
+    public record PurgeReserved(ReservedPurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
+
+    /** See {@link io.kvorum.replication.repair.ReservedRecords#dropExpiredValues}. */
+    public record DropExpiredValues(long untilMillis, int from) implements StorageMessages, AboutNode<Integer> {}
+
+    /** Write a snapshot that has none of the records which were removed so far. */
+    public record PersistRemovals() implements StorageMessages, AboutNode<Void> {}
 
     /** Ask how much there is. */
     public record GetStats() implements StorageMessages, AboutNode<Stats> {}

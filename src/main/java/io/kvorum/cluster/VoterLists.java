@@ -104,6 +104,24 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
         return last() == other.last() && isInLineWith(other);
     }
 
+    /**
+     * Whether the later lists tell a former voter that nobody needs its reserved keys any more: a list without it is settled, and it has
+     * not begun to receive keys by one that follows.
+     */
+    public boolean releases(String node, VoterLists later) {
+        return isInLineWith(later)
+                && later.settled() > first()
+                && !later.get(later.settled()).ids().contains(node)
+                && names(node, first())
+                && !names(node, later.settled());
+    }
+
+    /** Whether a list from this number on names the node. */
+    private boolean names(String node, long from) {
+        return LongStream.rangeClosed(from, last())
+                .anyMatch(number -> get(number).ids().contains(node));
+    }
+
     /** Whether they were founded apart, and neither replaces the other. */
     public boolean isRivalOf(VoterLists other) {
         return !isEmpty() && !other.isEmpty() && confirmations == other.confirmations && !isInLineWith(other);

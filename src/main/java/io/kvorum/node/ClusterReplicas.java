@@ -38,11 +38,10 @@ final class ClusterReplicas implements Replicas {
 
     @Override
     public Future<Void> copy(String node, Record record, long deadlineNanos) {
-        return store(node, record, deadlineNanos).onFailure(failure -> {
-            if (ReplicaFailures.isReserved(failure)) {
-                openPromises.add(record.key());
-            }
-        });
+        return store(node, record, deadlineNanos)
+                .recover(failure -> ReplicaFailures.isReserved(failure)
+                        ? openPromises.settle(record.key()).transform(ended -> Future.failedFuture(failure))
+                        : Future.failedFuture(failure));
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.Dot;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Leads rounds to every voter of the cluster: this node in its storage, the others over the wire. */
 final class ClusterRounds implements RoundPorts {
@@ -29,6 +30,7 @@ final class ClusterRounds implements RoundPorts {
     private final OwnVotes own;
     private final PeerReplicas peers;
     private final Backoff pauses;
+    private final BooleanSupplier purgesReservedKeys;
 
     ClusterRounds(
             KvorumConfig config,
@@ -37,7 +39,9 @@ final class ClusterRounds implements RoundPorts {
             KeyQueues queues,
             OwnStorage storage,
             PeerReplicas peers,
+            BooleanSupplier purgesReservedKeys,
             Entropy entropy) {
+        this.purgesReservedKeys = purgesReservedKeys;
         this.self = config.node().id();
         this.voters = voters;
         this.clocks = clocks;
@@ -80,6 +84,11 @@ final class ClusterRounds implements RoundPorts {
     @Override
     public KeyQueues queues() {
         return queues;
+    }
+
+    @Override
+    public boolean purgesReservedKeys() {
+        return purgesReservedKeys.getAsBoolean();
     }
 
     @Override

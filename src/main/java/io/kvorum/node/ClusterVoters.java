@@ -71,6 +71,13 @@ final class ClusterVoters implements VoterPorts {
     }
 
     @Override
+    public Future<Void> discardReservedKeys() {
+        LOG.info(
+                "This node is no voter any more, and the voters have all reserved keys. It removes its own copies of them");
+        return storage.discardReservedKeys();
+    }
+
+    @Override
     public Future<Void> receive(List<Record> records) {
         return storage.receive(records);
     }

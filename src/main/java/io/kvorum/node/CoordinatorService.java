@@ -78,6 +78,7 @@ public final class CoordinatorService {
     private final Cleanup cleanup;
     private final TombstonePurge purge;
     private final Forgetting forgetting;
+    private final ClusterReservedKeys reservedKeys;
     private final Redelivery redelivery;
     private final OpenPromises openPromises;
     private final ClusterVoters voters;
@@ -156,6 +157,7 @@ public final class CoordinatorService {
         views = new ClusterViews(config, membership, peers, ports.clock());
         transfer = new RangeTransfer(
                 settings, config.cluster().vnodes(), starting.settled(), view.readGate(), transferPorts());
+        reservedKeys = reservedKeys(settings, replication);
         ownEntry = new OwnEntry(
                 new Member(config.node().id(), address),
                 () -> ClusterLevels.attributes(
@@ -182,11 +184,23 @@ public final class CoordinatorService {
         return new VoterWatch.Host(
                 config.node().id(),
                 config.placement(),
+                config.conflicts(),
                 membership::topology,
                 () -> levelWatch.isReached(Level.CONDITIONAL_WRITES),
                 lifeWatch::isConfirmed,
                 ports.scheduler(),
                 ports.entropy());
+    }
+
+    private boolean purgesReservedKeys() {
+        return levelWatch.isReached(Level.PROMISE_FLOOR);
+    }
+
+    private ClusterReservedKeys reservedKeys(ReplicationSettings settings, ReplicationPorts replication) {
+        ClusterReservedKeys.State state = new ClusterReservedKeys.State(
+                () -> purgesReservedKeys() && ports.clock().isConfirmed(),
+                () -> voteGate.isAtRest() && transfer.isAtRest());
+        return new ClusterReservedKeys(settings, replication, storage, peers, membership, state, coordinator::repair);
     }
 
     private Future<Boolean> giveAway(Replicas.Held held) {
@@ -203,7 +217,14 @@ public final class CoordinatorService {
 
     private ClusterRounds rounds(Voters voters, KeyQueues queues) {
         return new ClusterRounds(
-                config, voters, clocks, queues, storage, new PeerReplicas(peers, ports.clock()), ports.entropy());
+                config,
+                voters,
+                clocks,
+                queues,
+                storage,
+                new PeerReplicas(peers, ports.clock()),
+                this::purgesReservedKeys,
+                ports.entropy());
     }
 
     private Future<?> rewrite(String key) {
@@ -297,6 +318,7 @@ public final class CoordinatorService {
         cleanup.start();
         purge.start();
         forgetting.start();
+        reservedKeys.start();
         voters().goOn();
         levelWatch.goOn();
         ports.scheduler().after(LEVELS_MILLIS, () -> ClusterLevels.report(levelWatch));
@@ -338,6 +360,7 @@ public final class CoordinatorService {
         return new HandlerTable("The coordinator")
                 .on(CoordinatorMessages.CastVotes.class, rounds::cast)
                 .on(CoordinatorMessages.Purge.class, purge -> purge(purge.request()))
+                .on(CoordinatorMessages.PurgeReserved.class, purge -> reservedKeys.answer(purge.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, this::listHeld)
                 .on(CoordinatorMessages.Hear.class, told -> lifeWatch.hear(told.node(), told.life(), told.knows()))
@@ -478,6 +501,7 @@ public final class CoordinatorService {
         cleanup.stop();
         purge.stop();
         forgetting.stop();
+        reservedKeys.stop();
         voters().stop();
         openPromises.stop();
     }

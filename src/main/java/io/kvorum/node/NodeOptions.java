@@ -81,7 +81,8 @@ public final class NodeOptions {
         return new Retention(
                 TimeUnit.SECONDS.toMillis(config.tombstones().keepSeconds()),
                 config.longestUnderWayMillis(),
-                2 * config.clock().maxSkewMs());
+                2 * config.clock().maxSkewMs(),
+                config.quorum().maxTimeoutMs());
     }
 
     public static StorageSettings storage(KvorumConfig config, boolean salvage) {

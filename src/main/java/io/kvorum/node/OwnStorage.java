@@ -20,13 +20,16 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.storage.Appended;
+import io.kvorum.storage.table.Ended;
 import io.kvorum.version.Dot;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -217,8 +220,17 @@ final class OwnStorage {
 
     /** Shows those that nobody has to know of after that time, in milliseconds since 1970. */
     RecordWalk ended(long untilMillis) {
+        return ended(Ended.RECORDS, untilMillis);
+    }
+
+    /** Shows the reserved keys that hold no value and have been unused since that time. */
+    RecordWalk unusedReservedKeys(long sinceMillis) {
+        return ended(Ended.RESERVED_KEYS, sinceMillis);
+    }
+
+    private RecordWalk ended(Ended kind, long untilMillis) {
         return (wanted, cursor) ->
-                page(new StorageMessages.NextEnded(untilMillis, cursor == null ? 0 : Integer.parseInt(cursor)));
+                page(new StorageMessages.NextEnded(kind, untilMillis, cursor == null ? 0 : Integer.parseInt(cursor)));
     }
 
     private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
@@ -238,7 +250,7 @@ final class OwnStorage {
 
     /** A page of the records that have a promise; the cursor of the first is null. */
     Future<TransferPage> reserved(Predicate<String> wanted, String cursor) {
-        return ask(new StorageMessages.NextReserved(wanted, cursor)).compose(slice -> {
+        return ask(new StorageMessages.NextReserved(wanted, false, cursor)).compose(slice -> {
             try {
                 List<Record> records = new ArrayList<>(slice.lines().size());
                 for (byte[] line : slice.lines()) {
@@ -265,6 +277,36 @@ final class OwnStorage {
     /** Removes tombstones, or says whether they may be removed. */
     Future<List<Boolean>> purge(PurgeRequest request) {
         return ask(new StorageMessages.Purge(request));
+    }
+
+    /** Removes reserved keys, or says whether they may be removed. */
+    Future<List<Boolean>> purge(ReservedPurgeRequest request) {
+        return ask(new StorageMessages.PurgeReserved(request));
+    }
+
+    Future<Integer> dropExpiredValues(long untilMillis, int from) {
+        return ask(new StorageMessages.DropExpiredValues(untilMillis, from));
+    }
+
+    /** Removes all reserved keys; completes when no crash can bring them back. */
+    Future<Void> discardReservedKeys() {
+        Promise<Void> removed = Promise.promise();
+        discardReservedKeys(null, removed);
+        return removed.future().compose(all -> bus.ask(new StorageMessages.PersistRemovals(), RECORDS_TIMEOUT_MILLIS));
+    }
+
+    private void discardReservedKeys(String cursor, Promise<Void> removed) {
+        page(new StorageMessages.NextReserved(key -> true, true, cursor))
+                .compose(page -> Future.all(
+                                page.records().stream().map(this::forget).toList())
+                        .map(page))
+                .onComplete((page, failure) -> {
+                    if (failure != null || page.cursor() == null) {
+                        removed.complete(null, failure);
+                    } else {
+                        discardReservedKeys(page.cursor(), removed);
+                    }
+                });
     }
 
     /** Takes in what others gave this node; fails when one of the records was refused. */

@@ -12,6 +12,7 @@ import io.kvorum.port.DiskFullException;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.repair.OldRecords;
+import io.kvorum.replication.repair.ReservedRecords;
 import io.kvorum.replication.voters.VoterCodec;
 import io.kvorum.storage.Appended;
 import io.kvorum.storage.StorageEngine;
@@ -39,6 +40,7 @@ public final class StorageService {
     private final StoreWalks walks;
     private final StoreWalks reservedWalks;
     private final OldRecords old;
+    private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
     private final HandlerTable handlers;
 
@@ -50,6 +52,7 @@ public final class StorageService {
                 StoredRecord::isReserved,
                 clock);
         this.old = new OldRecords(engine, retention, clock);
+        this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.handlers = handlers();
     }
@@ -142,6 +145,11 @@ public final class StorageService {
                         StorageMessages.Forget.class,
                         forget -> Future.succeededFuture(engine.remove(forget.key(), forget.digest())))
                 .on(StorageMessages.Purge.class, purge -> Future.succeededFuture(old.purge(purge.request())))
+                .on(StorageMessages.PurgeReserved.class, purge -> reservedRecords.purge(purge.request()))
+                .on(
+                        StorageMessages.DropExpiredValues.class,
+                        drop -> reservedRecords.dropExpiredValues(drop.untilMillis(), drop.from()))
+                .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
     }
 
@@ -200,14 +208,14 @@ public final class StorageService {
 
     private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
         return Future.succeededFuture(
-                reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, false, next.cursor())));
+                reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.digested(), next.cursor())));
     }
 
     private StorageMessages.Slice ended(StorageMessages.NextEnded next) {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        int cursor = engine.ended(next.from(), next.untilMillis(), record -> {
+        int cursor = engine.ended(next.kind(), next.from(), next.untilMillis(), record -> {
             lines.add(record.line());
             digests.add(record.digest());
             bytes[0] += record.length();
@@ -264,6 +272,17 @@ public final class StorageService {
     private Future<Void> snapshot() {
         Promise<Void> taken = Promise.promise();
         old.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        return taken.future();
+    }
+
+    /** The first snapshot may be one that is under way, and has come by a record before it was removed. */
+    private Future<Void> persistRemovals() {
+        return forcedSnapshot().compose(joined -> forcedSnapshot());
+    }
+
+    private Future<Void> forcedSnapshot() {
+        Promise<Void> taken = Promise.promise();
+        engine.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
         return taken.future();
     }
 

@@ -5,6 +5,7 @@ import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
+import io.kvorum.bus.CoordinatorMessages.PurgeReserved;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.StatusMessages.GetStatus;
 import io.kvorum.bus.StorageMessages.Fetch;
@@ -26,6 +27,7 @@ import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.TransferPage;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
@@ -84,6 +86,17 @@ public final class PeerCalls {
     /** Tombstones to remove; the sender has asked all members whether they may be removed. */
     public static final PeerCall<PurgeRequest, List<Boolean>> PURGE =
             purge(Route.post("/internal/purge", Route.LINES, config -> PurgeCodec.MAX_BYTES), true);
+
+    /** Reserved keys to remove, or the question whether they may be removed. Either raises the other's promise floor. */
+    public static final PeerCall<ReservedPurgeRequest, List<Boolean>> PURGE_RESERVED = new PeerCall<>(
+            Route.post("/internal/purge-reserved", Route.LINES, config -> PurgeCodec.MAX_BYTES),
+            ReservedPurgeCodec::encodeRequest,
+            (request, body) -> PurgeCodec.decodeAnswer(body, request.keys().size()),
+            ByPart.of(
+                    PurgeReserved.class,
+                    (body, rules, deadline) -> new PurgeReserved(ReservedPurgeCodec.decodeRequest(body, rules)),
+                    Route.LINES,
+                    PurgeCodec::encodeAnswer));
 
     /** The other's keys that hold a value, in order. */
     public static final PeerCall<KeysRequest, HeldKeys> KEYS = new PeerCall<>(
@@ -170,6 +183,7 @@ public final class PeerCalls {
             DIGESTS,
             PURGEABLE,
             PURGE,
+            PURGE_RESERVED,
             KEYS,
             COORDINATE,
             READ,

@@ -32,6 +32,7 @@ import java.util.Map;
  * {"list":"…"}                                                 writes the record
  *
  * {"clock":"1763846033124"}                yes, with the record that the node held
+ * {"clock":"1763846033124","floor":"…"}    the same to a reservation, from a node that has a promise floor
  * {"later":"1763846033125.00000"}          the round is too old
  * {"ok":false,"code":"…","detail":"…"}     the node cannot vote</pre>
  */
@@ -47,8 +48,8 @@ public final class VoteCodec {
             "The step",
             "{\"list\": \"…\", \"key\": \"…\"}",
             Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT, "turn", Kind.TEXT));
-    private static final JsonShape VOTE =
-            new JsonShape("The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "later", Kind.TEXT));
+    private static final JsonShape VOTE = new JsonShape(
+            "The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "floor", Kind.TEXT, "later", Kind.TEXT));
 
     private VoteCodec() {}
 
@@ -129,6 +130,7 @@ public final class VoteCodec {
                 add(
                         body,
                         (vote.isYes() ? "{\"clock\":\"" + vote.clockMillis() : "{\"later\":\"" + vote.later())
+                                + (vote.floorMillis() == 0 ? "" : "\",\"floor\":\"" + vote.floorMillis())
                                 + "\"}\n");
             }
             addRecord(body, vote.held());
@@ -162,7 +164,10 @@ public final class VoteCodec {
             }
             Record held = record(second);
             require(held == null || held.key().equals(key), "it is for another key");
-            return Vote.yes(held, Long.parseLong(head.text("clock")));
+            return Vote.promised(
+                    held,
+                    Long.parseLong(head.text("clock")),
+                    head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
             return Vote.failed(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN, "The peer's vote is not readable: " + e.getMessage()));

@@ -19,6 +19,7 @@ public final class VoteTally {
     private Versioned merged;
     private boolean alike = true;
     private long nowMillis;
+    private long promiseFloorMillis;
     private HybridTimestamp overtakenBy = HybridTimestamp.ZERO;
 
     /**
@@ -34,6 +35,7 @@ public final class VoteTally {
     public void count(String node, Vote vote) {
         if (vote.isYes()) {
             ballot.succeed(node);
+            promiseFloorMillis = Math.max(promiseFloorMillis, vote.floorMillis());
             add(vote.held() == null ? Versioned.empty() : vote.held().versioned());
             if (vote.clockMillis() <= believedMillis) {
                 nowMillis = Math.max(nowMillis, vote.clockMillis());
@@ -59,7 +61,9 @@ public final class VoteTally {
         if (one == null || other == null) {
             return one == null && other == null;
         }
-        return one.dot().equals(other.dot()) && one.timestamp().equals(other.timestamp());
+        return one.dot().equals(other.dot())
+                && one.timestamp().equals(other.timestamp())
+                && one.isTombstone() == other.isTombstone();
     }
 
     public Verdict verdict() {
@@ -83,6 +87,11 @@ public final class VoteTally {
     /** What time it is by the latest of their clocks. */
     public long nowMillis() {
         return nowMillis;
+    }
+
+    /** The highest of their promise floors: what a round wrote up to then may have been purged. */
+    public long promiseFloorMillis() {
+        return promiseFloorMillis;
     }
 
     /** Whether what they hold may be told as it is: no later round can find anything older, and no slower clock brings it back. */

@@ -262,6 +262,12 @@ public final class Coordinator {
         return rounds.rewrite(key, ports.nanosIn(2 * settings.peerTimeoutMillis()));
     }
 
+    /** Reads a key only for the read repair that follows. */
+    public Future<ReadAnswer> repair(String key) {
+        return guarded(() -> readFromReplicas(
+                new ReadRequest(key, RequestOptions.NONE, ports.nanosIn(settings.peerTimeoutMillis()))));
+    }
+
     private Future<ReadAnswer> readFromReplicas(ReadRequest request) {
         return readFromReplicas(request, false);
     }

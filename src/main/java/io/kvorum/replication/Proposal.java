@@ -3,9 +3,12 @@ package io.kvorum.replication;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Acceptor;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Needed;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
@@ -17,15 +20,18 @@ final class Proposal {
 
     private final WriteRequest request;
     private final Dot dot;
+    /** Until when the copies of a plain write may show themselves that was sent before its rounds; else 0. */
+    private final long sentUntilMillis;
     /** Made once: a dot names one value, with one end. */
     private Sibling own;
     /** The value whose end {@link #own} changes. */
     private Dot repeated;
 
-    private Proposal(WriteRequest request, Dot dot, Sibling own) {
+    private Proposal(WriteRequest request, Dot dot, Sibling sent) {
         this.request = request;
         this.dot = dot;
-        this.own = own;
+        this.own = sent;
+        this.sentUntilMillis = sent == null ? 0 : Needed.until(sent.expiresMillis(), sent.timestamp());
     }
 
     /** Of a read, which changes nothing. */
@@ -63,9 +69,10 @@ final class Proposal {
      * What a round writes.
      *
      * @param found the join of what a majority held when it promised
+     * @param floorMillis the highest promise floor of that majority
      * @throws KvorumException OUTCOME_UNKNOWN when an earlier attempt may have taken effect, and has been replaced since
      */
-    Versioned next(Versioned found, HybridTimestamp round, long nowMillis) {
+    Versioned next(Versioned found, HybridTimestamp round, long nowMillis, long floorMillis) {
         Sibling last = found.shownAt(nowMillis).last();
         if (standsIn(found)) {
             return found.afterRound(round, last);
@@ -73,10 +80,18 @@ final class Proposal {
         if (mayBeWritten() && found.context().covers(dot)) {
             throw crossed();
         }
+        if (mayBeWritten() && Acceptor.isBelowFloor(own.timestamp(), floorMillis)) {
+            throw crossed();
+        }
         if (changes(last)) {
             return found.afterRound(round, own(last, round, nowMillis));
         }
         return found.afterRound(round, last == null ? new Sibling(NOTHING, round, null) : last);
+    }
+
+    /** Until when a plain write of the key could show itself again: one that the round found, or this request's own first attempt. */
+    long plainUntilMillis(Versioned found) {
+        return Math.max(sentUntilMillis, ReservedKeys.plainUntilMillis(found));
     }
 
     /** The state that a write without a condition would have made in this round, had not a later one replaced it at once. */

@@ -100,6 +100,11 @@ public final class RangeTransfer implements Membership.Listener {
         return readGate.isConfirmed() && (run == null || !run.asksDeparted());
     }
 
+    /** Whether this node holds its ranges, and no page of them can be on its way here. */
+    public boolean isAtRest() {
+        return readGate.isConfirmed() && (run == null || run.isOver());
+    }
+
     /** Pulls no more. */
     public void stop() {
         if (run != null) {

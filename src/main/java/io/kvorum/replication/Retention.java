@@ -12,12 +12,13 @@ import io.kvorum.version.Record;
  * @param underWayMillis the longest time between the moment that a node reads a record and the one that another has it from
  *     there, clocks that differ included; at most a quarter of {@code keepMillis}
  * @param maxSkewMillis by how much the clocks of two nodes may differ
+ * @param longestRequestMillis the longest deadline that a request may name
  * @see <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
  *     in Cassandra</a>, where time alone decides
  */
-public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis) {
+public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis, long longestRequestMillis) {
     /** No tombstone is ever removed. */
-    public static final Retention FOR_EVER = new Retention(0, 0, 0);
+    public static final Retention FOR_EVER = new Retention(0, 0, 0, 0);
 
     /** What is needed until then at the latest nobody has to know of now, whatever clock it goes by. */
     public long forgettableMillis(long wallMillis) {
@@ -27,6 +28,11 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     /** Whether nobody has to know of the record any more. */
     public boolean isForgettable(Record record, long wallMillis) {
         return record.versioned().neededUntilMillis() <= forgettableMillis(wallMillis);
+    }
+
+    /** How high a promise floor may be now: every write that this node began below it has passed its deadline. */
+    public long highestFloorMillis(long wallMillis) {
+        return wallMillis - longestRequestMillis;
     }
 
     /** Whether tombstones are removed at all. */
@@ -46,6 +52,7 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
                         .attributes()
                         .without(Attribute.NEEDED_UNTIL)
                         .without(Attribute.PROMISED)
+                        .without(Attribute.PLAIN_UNTIL)
                         .isEmpty();
     }
 

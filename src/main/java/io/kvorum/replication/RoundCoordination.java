@@ -13,6 +13,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -94,6 +95,11 @@ final class RoundCoordination {
     }
 
     private void attempt(Runnable step) {
+        // After a pause of the process, the timer of the retry comes before that of the deadline.
+        if (failedRounds > 0 && ports.isOver(deadlineNanos)) {
+            giveUp(unavailable());
+            return;
+        }
         try {
             electorate = shared.rounds().electorate(key);
         } catch (KvorumException none) {
@@ -135,7 +141,15 @@ final class RoundCoordination {
                 Step.reserve(electorate.list(), key, round),
                 shared.majority(),
                 this::reserve,
-                votes -> write(proposal.next(votes.merged(), round, votes.nowMillis())));
+                votes -> write(next(votes, round)));
+    }
+
+    private Versioned next(VoteTally votes, HybridTimestamp round) {
+        Versioned found = votes.merged();
+        Versioned next = proposal.next(found, round, votes.nowMillis(), votes.promiseFloorMillis());
+        return shared.rounds().purgesReservedKeys()
+                ? ReservedKeys.withPlainUntil(next, proposal.plainUntilMillis(found))
+                : next;
     }
 
     private void write(Versioned next) {

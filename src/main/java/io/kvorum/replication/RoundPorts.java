@@ -23,6 +23,9 @@ public interface RoundPorts {
     /** Lets another node coordinate a linearizable read, in turn with the writes that it coordinates. */
     Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos);
 
+    /** Whether the cluster has the level at which reserved keys are purged early. Rounds then note which keys had plain writes. */
+    boolean purgesReservedKeys();
+
     /** How long to wait after so many rounds of one request have failed. */
     long pauseMillis(int failedRounds);
 }

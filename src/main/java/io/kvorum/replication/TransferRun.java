@@ -101,6 +101,11 @@ final class TransferRun {
         return received;
     }
 
+    /** Whether no source is asked any more. */
+    boolean isOver() {
+        return received && pulls.isEmpty();
+    }
+
     /** Whether a source is still asked that is no member any more. */
     boolean asksDeparted() {
         return pulls.keySet().stream().anyMatch(node -> member.apply(node) == null);

@@ -92,6 +92,12 @@ final class RecordLimits {
                 "The key is promised to the round " + held.promised() + ", so a round must write it");
     }
 
+    static KvorumException belowFloor(long floorMillis) {
+        return new KvorumException(
+                FailureCode.KEY_RESERVED,
+                "The value is older than this node's promise floor, " + floorMillis + ", so a round must write it");
+    }
+
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
     void requireFewSiblings(String key, Versioned before, Versioned after) {
         int count = after.siblings().size();

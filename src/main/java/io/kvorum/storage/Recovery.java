@@ -72,6 +72,7 @@ final class Recovery {
      * @param snapshotCommit the last commit that the snapshot contains, 0 without one
      * @param logBytes length of the log behind the snapshot
      * @param maxTimestamp the highest timestamp held
+     * @param promiseFloorMillis see {@link PromiseFloor}
      * @param lostRecords whether damage took records that were there once, now or at a start after which nobody noted it
      * @param notices what an operator should know
      */
@@ -83,6 +84,7 @@ final class Recovery {
             long snapshotCommit,
             long logBytes,
             HybridTimestamp maxTimestamp,
+            long promiseFloorMillis,
             long usableBytes,
             boolean lostRecords,
             List<String> notices) {}
@@ -378,6 +380,7 @@ final class Recovery {
                 salvaged ? writer.lastCommit() : snapshotCommit,
                 salvaged ? 0 : logBytes,
                 maxTimestamp,
+                PromiseFloor.recover(disk, clock, notices::add),
                 SegmentWriter.usableBytes(disk),
                 LossMark.exists(disk),
                 notices);

@@ -8,6 +8,7 @@ import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
+import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
@@ -50,6 +51,7 @@ public final class StorageEngine {
     private final Map<String, Appended> pending = new HashMap<>();
     private final Lists lists;
     private final SmallFiles files;
+    private final PromiseFloor promiseFloor;
     private final Closing closing;
     /** As it is on disk, or on its way there. */
     private Identity identity;
@@ -78,6 +80,7 @@ public final class StorageEngine {
         this.limits = new RecordLimits(settings, listener, ports.clock());
         this.lists = new Lists(scheduler);
         this.files = new SmallFiles(disk, background, wal::fail);
+        this.promiseFloor = new PromiseFloor(files, recovered.promiseFloorMillis());
         this.closing = new Closing(disk, background, writer);
         this.snapshots = new Snapshots(
                 settings,
@@ -211,6 +214,11 @@ public final class StorageEngine {
         if (!received) {
             limits.requireNoSkewOfMember("The record", timestamp, before, time);
         }
+        if (!received
+                && settings.policy() == ConflictPolicy.LWW
+                && Acceptor.mayUndoPurge(before, incoming.versioned(), promiseFloor.millis())) {
+            throw RecordLimits.belowFloor(promiseFloor.millis());
+        }
         minter.renewIfForgotten(incoming.versioned().context(), listener::notice);
         time.observe(timestamp);
         if (received || !limits.isReserved(before)) {
@@ -250,15 +258,32 @@ public final class StorageEngine {
         if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
             return new PendingVote(Vote.overtakenBy(before.latest()), 0);
         }
+        long floor = promiseFloor.millis();
+        if (Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)) {
+            return new PendingVote(Vote.overtakenBy(HybridTimestamp.ofMillis(floor + 1)), 0);
+        }
         Versioned after =
                 written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
         Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
         limits.requireKnownForm(record, identity.level());
-        limits.requireNoSkewOfMember("The round", after.promised(), before, time);
+        // A round has to exceed the floor, even one from a time when all clocks were wrong.
+        if (after.promised().millis() > floor + 1) {
+            limits.requireNoSkewOfMember("The round", after.promised(), before, time);
+        }
         space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
         minter.renewIfForgotten(after.context(), listener::notice);
         long sequence = append(record, held).sequence();
-        return new PendingVote(Vote.yes(written == null ? held : null, wallMillis), sequence);
+        return new PendingVote(
+                written == null ? Vote.promised(held, wallMillis, floor) : Vote.yes(null, wallMillis), sequence);
+    }
+
+    /** See {@link PromiseFloor#raise}. */
+    public void raisePromiseFloor(long millis, Consumer<Throwable> done) {
+        if (isOpen()) {
+            promiseFloor.raise(millis, done);
+        } else {
+            done.accept(notOpen());
+        }
     }
 
     /** A dot for a write that a round makes. */
@@ -347,9 +372,9 @@ public final class StorageEngine {
         return store.mayHoldReserved();
     }
 
-    /** Shows durable records that nobody has to know of any more, see {@link Store#ended}. */
-    public int ended(int from, long untilMillis, Predicate<StoredRecord> action) {
-        return store.ended(from, untilMillis, action);
+    /** Shows durable records that time has made removable, see {@link Store#ended}. */
+    public int ended(Ended kind, int from, long untilMillis, Predicate<StoredRecord> action) {
+        return store.ended(kind, from, untilMillis, action);
     }
 
     /**

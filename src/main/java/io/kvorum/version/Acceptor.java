@@ -35,6 +35,22 @@ public final class Acceptor {
         return copy.isReserved() && !copy.isLaterThan(after);
     }
 
+    /** Whether a round is too old for a replica with this promise floor, whatever it holds: the key may have been purged. */
+    public static boolean isBelowFloor(HybridTimestamp round, long floorMillis) {
+        return floorMillis > 0 && round.millis() <= floorMillis;
+    }
+
+    /**
+     * Whether a copy may bring back a value that a purged tombstone had replaced. It may as well be one that the replica missed, and only
+     * a round can tell.
+     */
+    public static boolean mayUndoPurge(Versioned held, Versioned copy, long floorMillis) {
+        return copy.isReserved()
+                && copy.isLaterThan(held)
+                && !copy.last().isTombstone()
+                && isBelowFloor(copy.maxTimestamp(), floorMillis);
+    }
+
     private static boolean keepsPromise(Versioned held, Sibling offered) {
         int order = offered.timestamp().compareTo(held.promised());
         return order > 0 || (order == 0 && offered.isOfRound());

@@ -26,7 +26,12 @@ public enum Attribute {
     /** Beside a key: the replica takes nothing older than this timestamp; see {@link Versioned#promised}. */
     PROMISED("promised", Level.CONDITIONAL_WRITES),
     /** That a round wrote the sibling, and no plain write; see {@link Sibling#isOfRound}. */
-    ROUND("round", Level.CONDITIONAL_WRITES);
+    ROUND("round", Level.CONDITIONAL_WRITES),
+    /**
+     * Beside a reserved key: until when a plain write of it could show itself again, in milliseconds since 1970; see {@link
+     * ReservedKeys}.
+     */
+    PLAIN_UNTIL("plainUntil", Level.PROMISE_FLOOR);
 
     private final String field;
 

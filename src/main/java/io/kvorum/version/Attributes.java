@@ -269,6 +269,11 @@ public final class Attributes {
         return millis(NEEDED_UNTIL, bytes, from, to, 0);
     }
 
+    /** See {@link Attribute#PLAIN_UNTIL}; 0 without it. */
+    long plainUntilMillis() {
+        return millis(Attribute.PLAIN_UNTIL.fieldBytes(), fields, 0, fields.length, 0);
+    }
+
     private static long millis(byte[] name, byte[] bytes, int from, int to, long without) {
         int text = textOf(name, bytes, from, to);
         return text < 0 ? without : number(bytes, text, ByteScan.plainEnd(bytes, text, to));

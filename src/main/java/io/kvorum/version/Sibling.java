@@ -83,6 +83,11 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
             return isOfRound() ? 1 : -1;
         }
         int byChanges = Long.compare(attributes.endChanges(), other.attributes.endChanges());
-        return byChanges != 0 ? byChanges : dot.compareTo(other.dot);
+        if (byChanges != 0) {
+            return byChanges;
+        }
+        int byDot = dot.compareTo(other.dot);
+        // One dot with and without its value: a replica has dropped the expired value, and no merge may bring it back.
+        return byDot != 0 ? byDot : Boolean.compare(isTombstone(), other.isTombstone());
     }
 }

@@ -141,7 +141,7 @@ public final class Versioned {
         if (round.compareTo(promised()) <= 0) {
             return this;
         }
-        // A reserved key is kept as long as a tombstone, whatever it replaced.
+        // How long a reserved key is kept is decided by ReservedKeys.
         return new Versioned(
                 context,
                 siblings,

@@ -36,11 +36,17 @@ public final class Registers {
     private final List<Register> all = new ArrayList<>();
     private final Register[] hot = new Register[HOT_KEYS];
     private int values;
+    private boolean someAreShortLived;
 
     /** The parameters are those of each {@link Register}. */
     public Registers(LongSupplier nanos, long slackMillis) {
         this.nanos = nanos;
         this.slackMillis = slackMillis;
+    }
+
+    /** Makes every second key one like an idempotency key, which a cluster purges soon: its values expire, and rounds begin it. */
+    public synchronized void drawShortLivedKeys() {
+        someAreShortLived = true;
     }
 
     /** The key for the next calls. */
@@ -69,9 +75,10 @@ public final class Registers {
         String value = "v" + ++values;
         Told seen = register.heard(random.nextInt(6) == 0 ? random.nextInt(5) : 0);
         // From a millisecond to sixteen seconds, so that values end inside rounds as well as during faults.
-        long ttl = random.nextInt(5) == 0 ? 1L << random.nextInt(15) : 0;
+        boolean shortLived = someAreShortLived && all.indexOf(register) % 2 == 0;
+        long ttl = random.nextInt(5) == 0 || shortLived ? 1L << random.nextInt(15) : 0;
         // The first round of a key is to meet plain writes often.
-        if (random.nextInt(register.isReserved() ? 7 : 3) == 0) {
+        if (random.nextInt(register.isReserved() ? 7 : 3) == 0 && (register.isReserved() || !shortLived)) {
             return random.nextInt(4) == 0 ? Asked.DELETE : Asked.put(value).lasting(ttl);
         }
         return switch (random.nextInt(12)) {

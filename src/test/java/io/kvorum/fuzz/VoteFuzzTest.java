@@ -3,9 +3,11 @@ package io.kvorum.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
+import io.kvorum.protocol.ReservedPurgeCodec;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
@@ -25,7 +27,8 @@ class VoteFuzzTest {
             Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
     private static final List<Step> STEPS =
             List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND).borrowingTurn(), Step.write("0.1", WRITTEN));
-    private static final List<Vote> VOTES = List.of(Vote.yes(WRITTEN, 7), Vote.overtakenBy(ROUND), Vote.yes(null, 8));
+    private static final List<Vote> VOTES =
+            List.of(Vote.yes(WRITTEN, 7), Vote.overtakenBy(ROUND), Vote.promised(null, 8, 5));
 
     @Test
     void steps_are_read_as_written_and_write_only_what_a_round_may() throws InterruptedException {
@@ -50,6 +53,19 @@ class VoteFuzzTest {
                         VoteCodec.encodeAnswer(VOTES),
                         VoteFuzzTest::votes,
                         vote -> vote.held() == null || vote.held().key().equals(KEY)));
+    }
+
+    @Test
+    void purge_of_reserved_keys_is_read_as_written_and_has_no_negative_floor() throws InterruptedException {
+        ReservedPurgeRequest request = new ReservedPurgeRequest(ROUND.millis(), List.of(KEY, "other"), true);
+        byte[] good = ReservedPurgeCodec.encodeRequest(request).getBytes();
+        assertThat(ReservedPurgeCodec.decodeRequest(good, Bodies.RULES)).isEqualTo(request);
+        Fuzz.run(
+                Fuzz.seed(),
+                new Lines<>(
+                        good,
+                        body -> List.of(ReservedPurgeCodec.decodeRequest(body, Bodies.RULES)),
+                        read -> read.floorMillis() >= 0));
     }
 
     private static List<Vote> votes(byte[] body) {

@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -83,10 +86,14 @@ final class Laboratory implements AutoCloseable {
         }
     }
 
-    /** Runs a test class until a test fails; null when all of them pass. */
+    /** Runs a test class, or with {@code Class#method} one of its tests, until a test fails; null when all of them pass. */
     Caught test(String testClass) {
+        String[] name = testClass.split("#", 2);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClass(loaded(testClass)))
+                .selectors(DiscoverySelectors.selectClass(loaded(name[0])))
+                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(name.length == 1
+                        || !(test.getSource().orElse(null) instanceof MethodSource method)
+                        || method.getMethodName().equals(name[1])))
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                 .build();
         FirstFailure failure = new FirstFailure();

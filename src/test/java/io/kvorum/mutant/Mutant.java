@@ -35,12 +35,12 @@ record Mutant(String name, String description, List<Edit> edits, Check caughtBy)
         /**
          * A test class.
          *
-         * @param name of the class, with its package
+         * @param name of the class, with its package; {@code Class#method} runs one test of a slow class
          * @param because why a simulated cluster does not show the bug, or not soon
          */
         record TestClass(String name, String because) implements Check {
             String simpleName() {
-                return name.substring(name.lastIndexOf('.') + 1);
+                return name.substring(name.lastIndexOf('.') + 1).replaceFirst("#.*", "");
             }
         }
     }

@@ -93,7 +93,10 @@ final class QuorumMutants {
                             "replication.repair.RedeliveryTest",
                             "redelivery is a help: reads and comparisons do without it"),
             Mutant.of("dropped-record-forgotten", "What there is no room to keep for a replica is never compared.")
-                    .in("replication/repair/Redelivery.java", "            whenDropped.accept(node);\n", "")
+                    .in(
+                            "replication/repair/Redelivery.java",
+                            "(node);\n                whenDropped.accept(node);\n",
+                            "(node);\n")
                     .caughtBySeed(235, Promise.REPLICAS_AGREE),
             Mutant.of("digests-as-of-the-first-comparison", "What is written later does not change a section's digest.")
                     .in("storage/table/SectionDigests.java", "if (part < parts) {", "if (part < 0) {")

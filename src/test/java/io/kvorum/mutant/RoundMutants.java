@@ -10,6 +10,8 @@ final class RoundMutants {
     private static final String COORDINATION = "replication/RoundCoordination.java";
     private static final String RETENTION = "replication/Retention.java";
     private static final String PURGE = "replication/repair/TombstonePurge.java";
+    private static final String QUEUES = "replication/KeyQueues.java";
+    private static final String SHARED = "replication.SharedRoundsTest";
     private static final String SCHEDULES = "sim.RoundSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
@@ -27,8 +29,8 @@ final class RoundMutants {
             Mutant.of("answer-from-minority", "A round that changes nothing answers without writing what it found.")
                     .in(
                             COORDINATION,
-                            "write(proposal.next(votes.merged(), round, votes.nowMillis()))",
-                            "{ Versioned next = proposal.next(votes.merged(), round, votes.nowMillis());"
+                            "write(next(votes, round))",
+                            "{ Versioned next = next(votes, round);"
                                     + " if (proposal.standsIn(next)) { write(next); } else { end(next, votes); } }")
                     .caughtByTest(SCHEDULES, "a write must stay on one replica"),
             Mutant.of(
@@ -48,8 +50,8 @@ final class RoundMutants {
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
                             "storage/StorageEngine.java",
-                            "wallMillis), sequence)",
-                            "wallMillis), written == null ? 0 : sequence)")
+                            "append(record, held).sequence();",
+                            "append(record, held).sequence() * (written == null ? 0 : 1);")
                     .caughtByTest(SCHEDULES, "a replica must lose power and be back while two rounds are open"),
             Mutant.of("purge-ignores-promise", "An old tombstone is removed with a young promise beside it.")
                     .in(RETENTION, ".latest().millis()", ageOf("record", "!="))
@@ -74,7 +76,18 @@ final class RoundMutants {
                             "digest-ignores-timestamps",
                             "Replicas that hold one dot with different timestamps have the same digests.")
                     .in("storage/table/Packer.java", "? timestamps : 0", "? 0 : 0")
-                    .caughtByTest(SCHEDULES, "nobody must read the key"));
+                    .caughtByTest(SCHEDULES, "nobody must read the key"),
+            Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
+                    .in(
+                            QUEUES,
+                            "share(key, turn.sharers(), decided)",
+                            "share(key, List.copyOf(waiting.get(key).all), decided)")
+                    .caughtByTest(SHARED, "a write must complete between the round's last step and the read"),
+            Mutant.of(
+                            "plain-write-replaced-by-weaker-one",
+                            "A plain write shares the round of one that reaches fewer replicas.")
+                    .in(QUEUES, "next.sharing.equals(runs.sharing)", "next.sharing instanceof PlainWrite")
+                    .caughtByTest(SHARED, "simulated writes of reserved keys all have the same W"));
 
     private RoundMutants() {}
 

@@ -37,7 +37,8 @@ class ConditionalSimulationTest {
                                         "disk wiped",
                                         "salvaged",
                                         "node let go",
-                                        "purge of a register asked");
+                                        "purge of a register asked",
+                                        "reserved keys purged");
                     }
                 });
     }

@@ -43,6 +43,7 @@ final class MemberScript {
     private static final long PATIENCE_MILLIS = 60_000;
     private static final int NODES = 7;
     private static final int VNODES = 8;
+    private static final int KEEP_SECONDS = 864_000;
 
     private final SimCluster cluster;
     private final List<String> calls = new ArrayList<>();
@@ -72,7 +73,7 @@ final class MemberScript {
                 0,
                 0,
                 0,
-                0,
+                KEEP_SECONDS,
                 0);
         cluster = new SimCluster(settings, builds, 1, null);
         cluster.network().holdBy((from, call, send) -> {
@@ -142,6 +143,14 @@ final class MemberScript {
     String create(int at, String key, String value) {
         RequestOptions ifAbsent = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
         return text(write(at, key, value, ifAbsent).map("created"));
+    }
+
+    String delete(int at, String key) {
+        return text(ask(
+                        at,
+                        new CoordinatorMessages.Write(
+                                new WriteRequest(key, null, RequestOptions.NONE, deadline(), false)))
+                .map("deleted"));
     }
 
     String put(int at, String key, String value) {

@@ -41,6 +41,9 @@ final class RegisterLoad {
         long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : LEAST_SLACK_MILLIS;
         this.registers =
                 new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
+        if (cluster.settings().keepSeconds() > 0) {
+            registers.drawShortLivedKeys();
+        }
     }
 
     Registers registers() {

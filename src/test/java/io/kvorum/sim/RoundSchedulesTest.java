@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The orders of events for which the rules of rounds exist, move by move. The replicas are a, b and c; x and y coordinate. */
 class RoundSchedulesTest {
     private static final long KEEP_MILLIS = SimSettings.SHORT_KEEP_SECONDS * 1_000L;
+    /** So long a key that only rounds have touched is kept. */
+    static final long UNUSED_MILLIS = SimSettings.TIMEOUT_MILLIS + 2 * SimSettings.MAX_SKEW_MILLIS;
 
     private Script script;
     private SimNode a;
@@ -290,11 +292,11 @@ class RoundSchedulesTest {
     void purge_counts_the_age_of_a_key_from_its_last_promise(boolean besideTombstone) {
         if (besideTombstone) {
             script.call(a, Asked.DELETE);
-            script.pass(KEEP_MILLIS / 2);
         }
+        script.pass(KEEP_MILLIS / 2);
         abandonRound(x);
 
-        script.pass(KEEP_MILLIS - 1_000);
+        script.pass((besideTombstone ? KEEP_MILLIS : UNUSED_MILLIS) - 1_000);
 
         assertThat(script.states()).singleElement().matches(Versioned::isReserved);
         script.until("the promise is gone", () -> script.states().equals(List.of(Versioned.empty())));
@@ -308,7 +310,7 @@ class RoundSchedulesTest {
         } else {
             abandonRound(y);
         }
-        Hold removals = script.holdEverywhere(Calls.REMOVALS);
+        Hold removals = script.holdEverywhere(ofTombstone ? Calls.REMOVALS : Calls.RESERVED_REMOVALS);
         script.until("all members agree to the purge", () -> !removals.isEmpty());
         Creator creator = createHeldAt(x, "x", a, b, c);
 

@@ -2,12 +2,18 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Registers;
 import io.kvorum.check.Told;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Wire;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +30,7 @@ final class Script {
     /** So much time passes with each move: enough for all that is not held, and too little for a timeout. */
     static final long MOVE_MILLIS = 20;
 
-    private static final String KEY = Registers.PREFIX;
+    static final String KEY = Registers.PREFIX;
     private static final int NODES = 6;
     /** After so long new nodes have told each other all about themselves. */
     private static final long INTRODUCED_MILLIS = 2_000;
@@ -45,6 +51,8 @@ final class Script {
         COPIES("/internal/replicate", ""),
         /** The second step of the purge. */
         REMOVALS("/internal/purge", ""),
+        /** The second step of the purge of reserved keys. */
+        RESERVED_REMOVALS("/internal/purge-reserved", "\"remove\":true"),
         ALL("/internal/(vote|replicate)", "");
 
         private final String path;
@@ -172,6 +180,24 @@ final class Script {
     void handOver(SimNode from, SimNode to) {
         to.process().request(new StorageMessages.Receive(List.of(from.held(KEY))), SimSettings.TIMEOUT_MILLIS);
         pass(MOVE_MILLIS);
+    }
+
+    /** Brings a replica a step of a round that was on its way for any length of time. */
+    Vote deliverLate(SimNode to, Record written) {
+        return answer(to, new StorageMessages.TakeSteps(List.of(Step.write("", written)), Long.MAX_VALUE))
+                .get(0);
+    }
+
+    /** The same for a copy, as a hint or a repair; yields why it is refused, or null. */
+    KvorumException copyLate(SimNode to, Record copy) {
+        return answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0);
+    }
+
+    <A> A answer(SimNode node, Question<A> question) {
+        Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
+        until("an answer", answer::isComplete);
+        assertThat(answer.cause()).isNull();
+        return answer.result();
     }
 
     Versioned held(SimNode replica) {

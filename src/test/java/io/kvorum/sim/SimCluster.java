@@ -305,7 +305,12 @@ final class SimCluster implements SimWire.WireSpy {
         if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());
         }
-        if (call.path().startsWith("/internal/purge")) {
+        if (call.path().equals("/internal/purge-reserved")) {
+            coverage.count(
+                    call.body().toString().contains("\"remove\":true")
+                            ? "reserved keys purged"
+                            : "purge of reserved keys asked");
+        } else if (call.path().startsWith("/internal/purge")) {
             for (String line : call.body().toString().lines().toList()) {
                 JsonObject tombstone = new JsonObject(line);
                 if (tombstone.getString("key").startsWith(Registers.PREFIX)) {
@@ -364,8 +369,8 @@ final class SimCluster implements SimWire.WireSpy {
             var record = RecordCodec.decode(line);
             later.requireKept(record);
             for (Sibling sibling : record.versioned().siblings()) {
-                if (sibling.isOfRound() && sibling.isTombstone()) {
-                    // A round writes down under its dot that a value has ended.
+                if (record.versioned().isReserved() && sibling.isTombstone()) {
+                    // Rounds and replicas write down under its dot that a value has ended.
                     continue;
                 }
                 Written written = new Written(

@@ -37,6 +37,11 @@ public final class NoRounds implements RoundPorts {
     }
 
     @Override
+    public boolean purgesReservedKeys() {
+        throw unexpected();
+    }
+
+    @Override
     public long pauseMillis(int failedRounds) {
         throw unexpected();
     }

@@ -123,11 +123,7 @@ public final class OldRecords {
                 || clock.nanoTime() - changedNanos < TimeUnit.MILLISECONDS.toNanos(retention.underWayMillis())) {
             return null;
         }
-        // A start after a crash would bring back what was given away, and its tombstone, which only others got, must be
-        // there
-        // then. The next snapshot leaves it out for good.
-        snapshotWanted = given != forgotten;
-        if (snapshotWanted) {
+        if (awaitsSnapshot()) {
             return null;
         }
         List<Boolean> answers = new ArrayList<>(request.tombstones().size());
@@ -135,6 +131,15 @@ public final class OldRecords {
             answers.add(request.remove() ? remove(tombstone) : holdsNothingElse(tombstone));
         }
         return answers;
+    }
+
+    /**
+     * Whether a purge has to wait for the next snapshot, which is asked for then. A start after a crash would bring back what was given
+     * away, and its tombstone, which only others got, must be there then.
+     */
+    boolean awaitsSnapshot() {
+        snapshotWanted = given != forgotten;
+        return snapshotWanted;
     }
 
     private boolean holdsNothingElse(Tombstone tombstone) {

@@ -2,23 +2,32 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
 /**
  * Brings replicas together of which one refuses a copy because it has promised a later round. That round may never write, and only
- * another round can exceed its promise. One key at a time. Used on the coordinator's loop.
+ * another round can exceed its promise. The same holds for a promise floor, which a replica meets with all reserved keys that it missed
+ * for long. Used on the coordinator's loop.
  */
 public final class OpenPromises {
     /** The next read or comparison finds those for which there is no room. */
     private static final int MOST_KEYS = 10_000;
 
+    /** Twice what a comparison of replicas sends at once. */
+    private static final int MOST_AT_ONCE = 256;
+
     private static final long RETRY_MILLIS = 1_000;
 
     private final Scheduler scheduler;
     private final Function<String, Future<?>> rewrite;
+    private final Map<String, Future<?>> underWay = new HashMap<>();
+    /** Those whose first round failed or had no room. They have their turn one at a time. */
     private final Set<String> keys = new LinkedHashSet<>();
+
     private boolean stopped;
 
     /** @param rewrite has a round write what stands of a key */
@@ -27,8 +36,26 @@ public final class OpenPromises {
         this.rewrite = rewrite;
     }
 
-    /** A replica refused a copy of this key. */
-    public void add(String key) {
+    /** A replica refused a copy of this key. Completes with the first round, so that a sender of many copies keeps to the pace of rounds. */
+    public Future<?> settle(String key) {
+        if (underWay.containsKey(key)) {
+            return underWay.get(key);
+        }
+        if (stopped || underWay.size() == MOST_AT_ONCE || keys.contains(key)) {
+            add(key);
+            return Future.succeededFuture();
+        }
+        Future<?> round = rewrite.apply(key);
+        underWay.put(key, round);
+        return round.andThen(ended -> {
+            underWay.remove(key);
+            if (ended.failed()) {
+                add(key);
+            }
+        });
+    }
+
+    private void add(String key) {
         if (keys.size() < MOST_KEYS && keys.add(key) && keys.size() == 1) {
             scheduler.after(0, this::next);
         }

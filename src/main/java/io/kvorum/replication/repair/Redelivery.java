@@ -7,6 +7,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.version.Record;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -150,6 +151,21 @@ public final class Redelivery implements Hints {
             }
         }
 
+        /** An expired value of a reserved key must not wait here for days. The node may hold an older one, which a comparison finds. */
+        private void removeExpiredReserved() {
+            if (!ports.clock().isConfirmed()) {
+                return;
+            }
+            long until = settings.retention().forgettableMillis(ports.clock().wallMillis());
+            List<Record> expired = records.values().stream()
+                    .filter(record -> ReservedKeys.holdsExpiredValue(record.versioned(), until))
+                    .toList();
+            expired.forEach(this::remove);
+            if (!expired.isEmpty()) {
+                whenDropped.accept(node);
+            }
+        }
+
         private Record eldest() {
             return records.values().iterator().next();
         }
@@ -174,6 +190,7 @@ public final class Redelivery implements Hints {
             }
             removeEnded();
             if (!ports.replicas().admits(node)) {
+                removeExpiredReserved();
                 roundEnded(false);
                 return;
             }

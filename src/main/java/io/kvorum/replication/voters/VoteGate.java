@@ -97,6 +97,15 @@ public final class VoteGate implements Voters {
         return readGate.refusal(key);
     }
 
+    /** Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys. */
+    public boolean isAtRest() {
+        View now = view();
+        return now != null
+                && now.votersAreMembers()
+                && now.isVoter()
+                && now.state().lists().isSettled();
+    }
+
     /**
      * Whether a record must stay although the member list gives its key to others. A reserved one stays while this node may vote on it, or
      * any voter may have to receive it.

@@ -15,6 +15,7 @@ import io.kvorum.replication.voters.VoterMessages.Motion;
 import io.kvorum.replication.voters.VoterMessages.Pull;
 import io.kvorum.replication.voters.VoterMessages.Report;
 import io.kvorum.ring.Placement;
+import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,7 @@ public final class VoterWatch {
     /**
      * The node that the watch is a part of.
      *
+     * @param policy where siblings are kept, reserved keys are keys like all others
      * @param topology the member list in force
      * @param levelReached whether all members know conditional writes; nothing is sent or written before
      * @param trusted whether it is known if the node holds what it once acknowledged
@@ -74,6 +76,7 @@ public final class VoterWatch {
     public record Host(
             String id,
             Placement placement,
+            ConflictPolicy policy,
             Supplier<Topology> topology,
             BooleanSupplier levelReached,
             BooleanSupplier trusted,
@@ -84,10 +87,21 @@ public final class VoterWatch {
     public VoterWatch(Host host, VoterState stored, VoterPorts ports) {
         this.host = host;
         this.ports = ports;
-        this.file = new VoterFile(host.id(), host.placement(), stored, ports::save, host.entropy(), this::goOn);
+        this.file = new VoterFile(host.id(), host.placement(), stored, this::save, host.entropy(), this::goOn);
         this.canvass = new Canvass(this::exchange, this::goOn);
         this.election = new Election(file, ports::propose);
         this.backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, host.entropy());
+    }
+
+    /**
+     * Nobody asks a node that has left before reserved keys are purged. If it came back with its copies, they would undo deletes. So they
+     * go before it remembers the list, and thereby before it can become a voter again.
+     */
+    private Future<Void> save(VoterState next) {
+        VoterState now = state();
+        return now != null && host.policy() == ConflictPolicy.LWW && now.lists().releases(host.id(), next.lists())
+                ? ports.discardReservedKeys().compose(discarded -> ports.save(next))
+                : ports.save(next);
     }
 
     VoterState state() {

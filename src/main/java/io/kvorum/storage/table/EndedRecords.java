@@ -6,26 +6,35 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Needed;
 import java.util.Arrays;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
- * Finds records that nobody has to know of any more, without a look at all others: of each part of the table it knows from when on there
+ * Finds the records of one {@link Ended kind}, without a look at all others: of each part of the table it knows from when on there
  * may be one. A store in which nothing ends pays nothing, and one with few that end has few parts to search. One thread at a time.
  */
 final class EndedRecords implements KeyTable.Observer {
     /** Records that are looked at in one go: about a millisecond. */
     private static final int AT_ONCE = 4_096;
 
+    private final ToLongFunction<Packed> endOf;
+
     /** Never later than when the first record of the part is needed no more; null before anything ended by itself. */
     private long[] first;
 
+    /** @param endOf from when on a record is to be shown; {@link Expiry#NEVER_MILLIS} for those of other kinds */
+    EndedRecords(ToLongFunction<Packed> endOf) {
+        this.endOf = endOf;
+    }
+
     @Override
     public void changing(int part, Packed before, Packed after) {
-        if (after != null && Packed.ends(after.facts())) {
+        long end = after == null ? Expiry.NEVER_MILLIS : endOf.applyAsLong(after);
+        if (end != Expiry.NEVER_MILLIS) {
             if (first == null) {
                 first = new long[KeyTable.PARTS];
                 Arrays.fill(first, Expiry.NEVER_MILLIS);
             }
-            first[part] = Math.min(first[part], neededUntil(after));
+            first[part] = Math.min(first[part], end);
         }
     }
 
@@ -57,7 +66,7 @@ final class EndedRecords implements KeyTable.Observer {
     }
 
     /** A look at all records of a part. */
-    private static final class Search {
+    private final class Search {
         private final long untilMillis;
         private final Predicate<Packed> action;
         private long first = Expiry.NEVER_MILLIS;
@@ -69,19 +78,37 @@ final class EndedRecords implements KeyTable.Observer {
         }
 
         void look(Packed record) {
-            if (Packed.ends(record.facts())) {
-                long until = neededUntil(record);
-                first = Math.min(first, until);
-                if (until <= untilMillis) {
-                    room &= action.test(record);
-                }
+            long end = endOf.applyAsLong(record);
+            first = Math.min(first, end);
+            if (end <= untilMillis) {
+                room &= action.test(record);
             }
         }
     }
 
     /** See {@link io.kvorum.version.Versioned#neededUntilMillis}. */
-    private static long neededUntil(Packed record) {
+    static long neededUntil(Packed record) {
+        if (!Packed.ends(record.facts())) {
+            return Expiry.NEVER_MILLIS;
+        }
         PackedReader in = record.content();
+        long until = siblingsNeededUntil(record, in);
+        return Math.max(until, Needed.untilOf(in.attributes(in.skipKeyAttributes())));
+    }
+
+    /** When the value of a reserved key expires. */
+    static long reservedValueExpires(Packed record) {
+        if (!Packed.ends(record.facts()) || !Packed.hasValue(record.facts())) {
+            return Expiry.NEVER_MILLIS;
+        }
+        PackedReader in = record.content();
+        long until = siblingsNeededUntil(record, in);
+        int attributes = in.skipKeyAttributes();
+        return Attributes.sayPromised(record.bytes(), in.at() - attributes, in.at()) ? until : Expiry.NEVER_MILLIS;
+    }
+
+    /** Reads from the key up to the key's attributes. */
+    private static long siblingsNeededUntil(Packed record, PackedReader in) {
         in.skip();
         in.number();
         for (long numbers = 2 * in.number(); numbers > 0; numbers--) {
@@ -96,6 +123,6 @@ final class EndedRecords implements KeyTable.Observer {
             long expires = Attributes.expiresMillis(record.bytes(), in.at() - attributes, in.at());
             until = Math.max(until, Needed.until(expires, written));
         }
-        return Math.max(until, Needed.untilOf(in.attributes(in.skipKeyAttributes())));
+        return until;
     }
 }

@@ -2,11 +2,13 @@ package io.kvorum.storage.table;
 
 import io.kvorum.failure.Invariant;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.PlainLine;
 import io.kvorum.version.PlainLineBuffer;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -24,7 +26,9 @@ public final class Store {
     private final KeyList keys;
     private final Packer packer = new Packer();
     private final SectionDigests digests = new SectionDigests(packer::hashOfDots);
-    private final EndedRecords ended = new EndedRecords();
+    private final EndedRecords ended = new EndedRecords(EndedRecords::neededUntil);
+    private final EndedRecords reservedValues = new EndedRecords(EndedRecords::reservedValueExpires);
+    private final EndedRecords reservedKeys = new EndedRecords(this::unusedSince);
     /** All written by the one thread, read by scrapes of the metrics. */
     private volatile int liveKeys;
 
@@ -52,6 +56,17 @@ public final class Store {
         digests.changing(part, before, after);
         keys.changing(part, before, after);
         ended.changing(part, before, after);
+        if (mayHoldReserved) {
+            reservedValues.changing(part, before, after);
+            reservedKeys.changing(part, before, after);
+        }
+    }
+
+    /** Only records without a value are unpacked, and these are small. */
+    private long unusedSince(Packed record) {
+        return Packed.hasValue(record.facts()) || !record.hasKeyAttributes()
+                ? Expiry.NEVER_MILLIS
+                : ReservedKeys.unusedSinceMillis(packer.unpack(record).versioned());
     }
 
     private static byte[] utf8(String key) {
@@ -192,15 +207,21 @@ public final class Store {
     }
 
     /**
-     * Shows some of the records that nobody has to know of any more; they may be read until the next change.
+     * Shows some of the records of a kind that time has made removable; they may be read until the next change.
      *
      * @param from 0 at first, and then what the call before returned
-     * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
+     * @param untilMillis those that were so by then, in milliseconds since 1970
      * @param action says whether there is room for more; a few may come anyway
      * @return where to go on; -1 when that was all
      */
-    public int ended(int from, long untilMillis, Predicate<StoredRecord> action) {
-        int next = ended.next(table, from, untilMillis, packed -> action.test(new Held(packed.key(), packed)));
+    public int ended(Ended kind, int from, long untilMillis, Predicate<StoredRecord> action) {
+        EndedRecords index =
+                switch (kind) {
+                    case RECORDS -> ended;
+                    case RESERVED_VALUES -> reservedValues;
+                    case RESERVED_KEYS -> reservedKeys;
+                };
+        int next = index.next(table, from, untilMillis, packed -> action.test(new Held(packed.key(), packed)));
         return next == KeyTable.PARTS ? -1 : next;
     }
 

@@ -370,7 +370,7 @@ class AntiEntropyTest {
                         Versions.first("both", "node1@a", 1_000, "old"),
                         Versions.first("both", "node1@b", now, "young")));
 
-        antiEntropy(3, new Retention(TimeUnit.DAYS.toMillis(10), 1_000, 100)).start();
+        antiEntropy(3, new Retention(TimeUnit.DAYS.toMillis(10), 1_000, 100, 0)).start();
         time.advance(A_MINUTE);
 
         assertThat(nodes.held.get("node3")).containsEntry("young", young).doesNotContainKeys("deleted", "both");

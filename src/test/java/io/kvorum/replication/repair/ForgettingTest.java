@@ -42,7 +42,7 @@ class ForgettingTest {
                     1_000,
                     10,
                     () -> Long.MAX_VALUE,
-                    new Retention(0, 0, SKEW)),
+                    new Retention(0, 0, SKEW, 0)),
             new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
             this::ended,
             this::forget,

@@ -18,7 +18,7 @@ class OpenPromisesTest {
             return rounds.size() == 1 ? Future.failedFuture("no voters") : Future.succeededFuture();
         });
 
-        List.of("a", "b", "a").forEach(open::add);
+        List.of("a", "b", "a").forEach(open::settle);
         time.advance(60_000);
 
         assertThat(rounds).containsExactly("a", "b", "a");

@@ -85,7 +85,7 @@ class RedeliveryTest {
     @Test
     void record_that_a_tombstone_may_have_superseded_and_left_is_not_delivered() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100));
+        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100, 0));
         redelivery.add("node2", Versions.first("old", "node1@a", now - 50_000, "v"));
         redelivery.add("node2", Versions.first("young", "node1@a", now - 49_000, "v"));
         redelivery.add("node2", Versions.first("deleted", "node1@a", now - 50_000, null));
@@ -101,7 +101,7 @@ class RedeliveryTest {
     @Test
     void old_value_is_not_delivered_beside_a_young_one_either() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100));
+        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100, 0));
         redelivery.add(
                 "node2",
                 Versions.beside(
@@ -118,7 +118,7 @@ class RedeliveryTest {
     @Test
     void what_has_ended_takes_no_room_and_is_missed_by_nobody() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(3, new Retention(0, 0, 100));
+        Redelivery redelivery = redelivery(3, new Retention(0, 0, 100, 0));
         replicas.markDown("node2");
         for (int i = 0; i < 3; i++) {
             redelivery.add("node2", Versions.ending("session" + i, "node1@a", now, "v", 1_000));

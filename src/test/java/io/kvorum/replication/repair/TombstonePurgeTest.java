@@ -55,7 +55,7 @@ class TombstonePurgeTest {
                 () -> ring);
     }
 
-    private final TombstonePurge purge = purge(new Retention(KEEP_MILLIS, 1_000, 100));
+    private final TombstonePurge purge = purge(new Retention(KEEP_MILLIS, 1_000, 100, 0));
 
     /** As a node does, but for what may be under way to it. */
     private Future<List<Boolean>> answer(String node, PurgeRequest request, long deadlineNanos) {

@@ -25,7 +25,7 @@ class EndedRecordsTest {
         shown = 0;
         int from = 0;
         while (from >= 0) {
-            from = of.ended(from, untilMillis, record -> {
+            from = of.ended(Ended.RECORDS, from, untilMillis, record -> {
                 shown++;
                 return keys.add(record.key());
             });

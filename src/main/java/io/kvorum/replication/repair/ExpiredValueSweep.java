@@ -1,0 +1,69 @@
+package io.kvorum.replication.repair;
+
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Retention;
+import io.vertx.core.Future;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Frees the values of reserved keys once they have expired by every clock. Dot, timestamp and promise stay until {@link
+ * ReservedKeyPurge} removes them. The node asks nobody, so this works while members are down. Used on the coordinator's loop.
+ */
+public final class ExpiredValueSweep {
+    private static final long REST_MILLIS = 2;
+
+    private final Retention retention;
+    private final ReplicationPorts ports;
+    private final BooleanSupplier enabled;
+    private final Storage storage;
+    private Scheduler.Cancellable next = () -> {};
+    private boolean stopped;
+
+    /** This node's records. */
+    @FunctionalInterface
+    public interface Storage {
+        /** See {@link ReservedRecords#dropExpiredValues}. */
+        Future<Integer> dropExpiredValues(long untilMillis, int from);
+    }
+
+    /** @param enabled whether all members know that such a tombstone wins over the value, and this node knows the time */
+    public ExpiredValueSweep(Retention retention, ReplicationPorts ports, BooleanSupplier enabled, Storage storage) {
+        this.retention = retention;
+        this.ports = ports;
+        this.enabled = enabled;
+        this.storage = storage;
+    }
+
+    /** Begins to look for such values; to be called once. */
+    public void start() {
+        later(Forgetting.EVERY_MILLIS, 0);
+    }
+
+    /** Frees nothing more. */
+    public void stop() {
+        stopped = true;
+        next.cancel();
+    }
+
+    private void later(long millis, int from) {
+        if (!stopped) {
+            next = ports.scheduler().after(millis, () -> sweep(from));
+        }
+    }
+
+    private void sweep(int from) {
+        if (!enabled.getAsBoolean()) {
+            start();
+            return;
+        }
+        storage.dropExpiredValues(retention.forgettableMillis(ports.clock().wallMillis()), from)
+                .onComplete((cursor, failure) -> {
+                    if (failure != null || cursor < 0) {
+                        start();
+                    } else {
+                        later(REST_MILLIS, cursor);
+                    }
+                });
+    }
+}

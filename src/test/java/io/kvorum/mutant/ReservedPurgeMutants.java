@@ -1,0 +1,95 @@
+package io.kvorum.mutant;
+
+import java.util.List;
+
+/** How reserved keys are purged soon after their end. */
+final class ReservedPurgeMutants {
+    private static final String ENGINE = "storage/StorageEngine.java";
+    private static final String PURGE = "replication/repair/ReservedKeyPurge.java";
+    private static final String RECORDS = "replication/repair/ReservedRecords.java";
+    private static final String PROPOSAL = "replication/Proposal.java";
+    private static final String SCHEDULES = "sim.ReservedPurgeSchedulesTest#";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("value-dropped-by-own-clock", "A replica drops a value that has expired by its own clock alone.")
+                    .in(
+                            "replication/repair/ExpiredValueSweep.java",
+                            "retention.forgettableMillis(ports.clock().wallMillis())",
+                            "ports.clock().wallMillis()")
+                    .caughtByTest(
+                            SCHEDULES + "expired_value_goes_while_a_replica_is_down_and_the_rest_when_it_is_back",
+                            "clocks must differ at the moment of a sweep"),
+            Mutant.of("dropped-value-is-settled", "Replicas count as agreed although only one has dropped the value.")
+                    .in("quorum/VoteTally.java", "one.isTombstone() == other.isTombstone()", "true")
+                    .caughtByTest(
+                            SCHEDULES + "value_that_one_replica_has_dropped_is_written_down_before_a_reader_is_told",
+                            "one clock must be wrong unnoticed"),
+            Mutant.of(
+                            "reserved-purge-without-silent-member",
+                            "A reserved key is purged although a member gave no answer.")
+                    .in(PURGE, "part.failed(node);\n                        return false;", "return true;")
+                    .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::admits)", "false")
+                    .caughtByTest(
+                            SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
+                            "the silent member must hold a value"),
+            Mutant.of("reserved-purge-repairs-nothing", "A key stays for good when one replica missed its last write.")
+                    .in(PURGE, "key -> !agreed.contains(key)", "key -> false")
+                    .caughtByTest(
+                            SCHEDULES + "replica_that_missed_the_release_is_repaired_so_that_the_key_can_go",
+                            "nobody must read the key"),
+            Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
+                    .in(
+                            ENGINE,
+                            "Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)",
+                            "floor < 0")
+                    .caughtByTest(
+                            SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
+                            "the step must come after the purge"),
+            Mutant.of("floor-forgotten-at-start", "A node starts without its promise floor.")
+                    .in(ENGINE, "recovered.promiseFloorMillis()", "0")
+                    .caughtByTest(
+                            SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
+                            "the step must come after the purge and a start"),
+            Mutant.of(
+                            "floor-ignored-by-copies",
+                            "A replica takes a copy of a reserved value that lies below its promise floor.")
+                    .in("version/Acceptor.java", "isBelowFloor(copy.maxTimestamp(), floorMillis)", "false")
+                    .caughtByTest(
+                            SCHEDULES + "late_copy_does_not_bring_a_purged_lock_back",
+                            "the copy must come after the purge"),
+            Mutant.of(
+                            "retry-below-floor",
+                            "A write is tried again although the key that showed its outcome may be purged.")
+                    .in(PROPOSAL, "Acceptor.isBelowFloor(own.timestamp(), floorMillis)", "floorMillis < 0")
+                    .caughtByTest(
+                            SCHEDULES + "write_is_not_tried_again_once_the_key_that_showed_its_outcome_may_be_purged",
+                            "the request must outlast a purge"),
+            Mutant.of("plain-write-not-noted", "A round does not note that it found a plain write.")
+                    .in(PROPOSAL, "ReservedKeys.plainUntilMillis(found)", "0")
+                    .caughtByTest(
+                            SCHEDULES + "key_that_had_a_plain_write_stays_as_long_as_any_tombstone",
+                            "the plain copy must come after the purge"),
+            Mutant.of(
+                            "sent-plain-write-not-noted",
+                            "A round that completes a plain write does not note that copies of it were sent.")
+                    .in(PROPOSAL, "Math.max(sentUntilMillis,", "Math.max(0,")
+                    .caughtByTest(
+                            SCHEDULES + "key_stays_as_long_as_any_tombstone_when_a_round_has_completed_a_plain_write",
+                            "the round must not find the write"),
+            Mutant.of(
+                            "floor-above-writes-under-way",
+                            "A member takes a promise floor below which one of its writes may be under way.")
+                    .in(RECORDS, "retention.highestFloorMillis(clock.wallMillis())", "clock.wallMillis()")
+                    .caughtByTest(
+                            SCHEDULES + "member_refuses_a_floor_below_which_one_of_its_writes_may_still_be_under_way",
+                            "the member that asks must have a fast clock"),
+            Mutant.of(
+                            "departed-node-keeps-reserved-keys",
+                            "A node that has left keeps its reserved keys, and comes back with them.")
+                    .in("replication/voters/VoterWatch.java", "now.lists().releases(host.id(), next.lists())", "false")
+                    .caughtByTest(
+                            SCHEDULES + "node_that_left_and_comes_back_with_its_files_brings_no_purged_key_back",
+                            "the node must stay away for minutes"));
+
+    private ReservedPurgeMutants() {}
+}
