@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. What to do about each: src/docs/operations.md.
+# Alerting rules for Prometheus. What to do about each: src/docs/runbook.md.
 #
 #   rule_files: [alerts.yml]
 #   scrape_configs:

@@ -53,7 +53,7 @@ public record ClusterConfig(String name, List<Member> peers, int vnodes, String 
                     1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
             "Holds the whole cluster at this level of stored and sent forms, so that the version before can come back."
-                    + " See \"Upgrading\" in the operations manual.");
+                    + " See upgrade.md in the manual.");
 
     public ClusterConfig {
         Objects.requireNonNull(name, "name");

@@ -116,7 +116,7 @@ class SingleNodeTest extends NodesTest {
 
     private static String documents() throws IOException {
         StringBuilder documents = new StringBuilder();
-        for (String file : List.of("src/docs/operations.md", "README.md", "deploy/alerts.yml")) {
+        for (String file : List.of("src/docs/monitoring.md", "README.md", "deploy/alerts.yml")) {
             documents.append(Files.readString(Path.of(file)));
         }
         return documents.toString();
@@ -124,7 +124,7 @@ class SingleNodeTest extends NodesTest {
 
     @Test
     void every_alarm_is_in_the_documents_and_they_name_no_other() throws IOException {
-        String documents = Files.readString(Path.of("src/docs/operations.md"));
+        String documents = Files.readString(Path.of("src/docs/monitoring.md"));
         assertThat(found("- alert: (\\w+)", Files.readString(Path.of("deploy/alerts.yml"))))
                 .hasSizeGreaterThan(5)
                 .containsExactlyElementsOf(found("(?m)^\\| `(Kvorum\\w+)` \\|", documents));
@@ -154,7 +154,7 @@ class SingleNodeTest extends NodesTest {
     @Test
     void every_metric_is_in_the_documents() throws IOException {
         String metrics = Http.get(nodes.url("node1", "/metrics")).body();
-        String documents = Files.readString(Path.of("src/docs/operations.md"));
+        String documents = Files.readString(Path.of("src/docs/monitoring.md"));
         assertThat(Pattern.compile("(?m)^# TYPE (kvorum_[a-z_]+)")
                         .matcher(metrics)
                         .results()

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes under load go through the steps of operations.md, with the commands, settings and checks that stand there. */
+/** Three processes under load go through the steps of securing.md, with the commands, settings and checks that stand there. */
 @Tag("long")
 class ChangeOverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
