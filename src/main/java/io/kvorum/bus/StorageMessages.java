@@ -3,10 +3,6 @@ package io.kvorum.bus;
 import io.kvorum.bus.Question.AboutKey;
 import io.kvorum.bus.Question.AboutKeys;
 import io.kvorum.bus.Question.AboutNode;
-import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
-import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
@@ -141,24 +137,13 @@ public sealed interface StorageMessages {
     /** Write a snapshot if one is due; answered when that is done. */
     public record TakeSnapshot() implements StorageMessages, AboutNode<Void> {}
 
-    /** Keep the topology across restarts; answered when it is on disk. */
-    public record SaveTopology(Topology topology) implements StorageMessages, AboutNode<Void> {}
-
-    /** Keep the topology for which this node holds all its key ranges; answered when it is on disk. */
-    public record SaveSettled(Topology topology) implements StorageMessages, AboutNode<Void> {}
-
-    /** Keep the lives across restarts; answered when they are on disk. */
-    public record SaveLives(Lives lives) implements StorageMessages, AboutNode<Void> {}
-
-    /** Keep what this node is as a voter across restarts; answered when it is on disk. */
-    public record SaveVoter(VoterState state) implements StorageMessages, AboutNode<Void> {}
+    /** Replace a file of cluster state in the data directory; answered when it is on disk. */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+    public record SaveFile(String name, byte[] content) implements StorageMessages, AboutNode<Void> {}
 
     /** Walk the records that have a promise; as {@link NextSlice}. */
     public record NextReserved(Predicate<String> wanted, boolean digested, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
-
-    /** Keep the levels across restarts; answered when they are on disk. */
-    public record SaveLevels(Levels levels) implements StorageMessages, AboutNode<Void> {}
 
     /** Prepare the data directory for forms of this level; answered when builds that do not know it open it no more. */
     public record RaiseLevel(int level) implements StorageMessages, AboutNode<Void> {}

@@ -55,6 +55,10 @@ public final class Levels {
         return new Levels(node, own, new TreeMap<>());
     }
 
+    public String node() {
+        return node;
+    }
+
     public SpokenLevels own() {
         return own;
     }

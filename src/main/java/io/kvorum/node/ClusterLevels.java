@@ -32,7 +32,7 @@ final class ClusterLevels implements LevelWatch.Ports {
 
     @Override
     public Future<Void> save(Levels levels) {
-        return storage.save(levels);
+        return storage.save(StateFile.levels(levels), levels);
     }
 
     @Override

@@ -67,7 +67,7 @@ final class ClusterVoters implements VoterPorts {
 
     @Override
     public Future<Void> save(VoterState state) {
-        return storage.save(state);
+        return storage.save(StateFile.VOTER, state);
     }
 
     @Override

@@ -124,7 +124,8 @@ public final class CoordinatorService {
         this.view = view;
         this.ports = ports;
         this.listeners = listeners;
-        membership = new Membership(starting.topology(), config.cluster().vnodes(), storage::save);
+        membership = new Membership(
+                starting.topology(), config.cluster().vnodes(), topology -> storage.save(StateFile.TOPOLOGY, topology));
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
         lifeWatch = lifeWatch(settings);
         levelWatch = new LevelWatch(
@@ -249,7 +250,7 @@ public final class CoordinatorService {
 
     private RangeTransfer.Ports transferPorts() {
         return new RangeTransfer.Ports(
-                storage::saveSettled,
+                settled -> storage.save(StateFile.SETTLED, settled),
                 peers::transfer,
                 this::receive,
                 storage::renewActor,
@@ -274,7 +275,7 @@ public final class CoordinatorService {
     private final class LivesOnDisk implements LifeWatch.Store {
         @Override
         public Future<Void> save(Lives changed) {
-            return storage.save(changed);
+            return storage.save(StateFile.LIVES, changed);
         }
 
         @Override
@@ -324,7 +325,7 @@ public final class CoordinatorService {
         ports.scheduler().after(LEVELS_MILLIS, () -> ClusterLevels.report(levelWatch));
         beat();
         return remembered
-                .compose(done -> storage.save(starting.topology()))
+                .compose(done -> storage.save(StateFile.TOPOLOGY, starting.topology()))
                 // Not sooner: a node without a member list may come to an older cluster at its next start.
                 .onSuccess(saved -> levelWatch.foundedAt(starting.foundingLevel()))
                 .recover(failure -> failure instanceof KvorumException known && known.code() == FailureCode.DISK_FULL

@@ -190,8 +190,8 @@ public final class Node {
     }
 
     private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
-        StoredState.Ports ports = new StoredState.Ports(disk, clock, entropy, salvage);
-        StoredState stored = StoredState.read(ports, config, address(), recovered);
+        StateDirectory directory = new StateDirectory(disk, clock, salvage);
+        StoredState stored = StoredState.read(directory, entropy, config, address(), recovered);
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
         coordinator = new CoordinatorVerticle(

@@ -3,10 +3,6 @@ package io.kvorum.node;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
-import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -32,7 +28,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -136,10 +131,16 @@ final class OwnStorage {
     /** Merges the record into this node's state; completes when it is on disk. */
     Future<Void> store(Record record) {
         return bus.ask(new StorageMessages.Merge(List.of(record)), RECORDS_TIMEOUT_MILLIS)
-                .compose(merged -> {
-                    KvorumException failure = merged.failures().get(0);
-                    return failure == null ? Future.succeededFuture() : Future.failedFuture(failure);
-                });
+                .compose(OwnStorage::allMerged);
+    }
+
+    private static Future<Void> allMerged(StorageMessages.MergeResults merged) {
+        for (KvorumException refusal : merged.failures()) {
+            if (refusal != null) {
+                return Future.failedFuture(refusal);
+            }
+        }
+        return Future.succeededFuture();
     }
 
     /** Reads this node's state of a key; fails while it may not answer reads of that. */
@@ -180,24 +181,9 @@ final class OwnStorage {
                 .map(page -> new HeldKeys(page, among));
     }
 
-    Future<Void> save(Topology topology) {
-        return ask(new StorageMessages.SaveTopology(topology));
-    }
-
-    Future<Void> saveSettled(Topology topology) {
-        return ask(new StorageMessages.SaveSettled(topology));
-    }
-
-    Future<Void> save(Lives lives) {
-        return ask(new StorageMessages.SaveLives(lives));
-    }
-
-    Future<Void> save(Levels levels) {
-        return ask(new StorageMessages.SaveLevels(levels));
-    }
-
-    Future<Void> save(VoterState state) {
-        return ask(new StorageMessages.SaveVoter(state));
+    /** Completes when the file is on disk. */
+    <T> Future<Void> save(StateFile<T> file, T value) {
+        return ask(new StorageMessages.SaveFile(file.name(), file.encoder().apply(value)));
     }
 
     Future<Void> raise(int level) {
@@ -314,12 +300,6 @@ final class OwnStorage {
         if (records.isEmpty()) {
             return Future.succeededFuture();
         }
-        return ask(new StorageMessages.Receive(records)).compose(merged -> {
-            KvorumException refused = merged.failures().stream()
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
-            return refused == null ? Future.succeededFuture() : Future.failedFuture(refused);
-        });
+        return ask(new StorageMessages.Receive(records)).compose(OwnStorage::allMerged);
     }
 }

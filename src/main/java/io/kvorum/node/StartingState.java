@@ -1,11 +1,14 @@
 package io.kvorum.node;
 
 import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.ring.Placement;
+import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,36 +40,71 @@ public record StartingState(
     /**
      * Adds to what the disk says what the others have told. Blocks.
      *
-     * @throws io.kvorum.storage.StorageException when a list on disk is damaged, or the keys were spread by other settings
+     * @throws StorageException when a list on disk is damaged, or the keys were spread by other settings
      */
     public static StartingState read(StoredState stored, Arrival.Start start, KvorumConfig config) throws IOException {
-        TopologyFiles files = stored.files();
-        Lives lives = stored.lives();
-        String self = config.node().id();
-        Topology settled = SettledTopology.read(files, start, self);
-        // An empty node may be one that was mistaken when it started for the first time.
-        boolean alone =
-                settled.memberIds().stream().allMatch(self::equals) || (stored.isEmpty() && !lives.knowAnybody());
-        StartingPlacement.keep(stored.ports().disk(), config.placement(), alone);
-        boolean forgotStarts = lives.own().starts() == 1 && !stored.isEmpty();
+        StateDirectory directory = stored.directory();
+        Topology settled = directory.read(StateFile.SETTLED).orElse(null);
+        DataLossCheck check = new DataLossCheck(
+                config.node().id(), start, stored.lives(), stored.isEmpty(), directory.exists(StateFile.TOPOLOGY));
+        if (settled == null) {
+            settled = check.assumedSettled(!directory.setAside().isEmpty());
+            directory.write(StateFile.SETTLED, settled);
+        }
+        keepPlacement(directory, config.placement(), check.holdsAllOrNothing(settled));
         return new StartingState(
                 start.topology(),
                 settled,
-                lives,
+                stored.lives(),
                 stored.levels(),
                 start.foundingLevel(),
-                StartingVoter.under(config, stored.voter(), stored.ports().disk()),
+                voterUnder(config, stored.voter(), directory),
                 stored.lostRecords(),
-                alwaysAlone(files, List.of(start.topology(), settled), lives, self),
-                forgotStarts,
-                List.copyOf(files.setAside()));
+                check.wasAlwaysAlone(settled),
+                check.forgotStarts(),
+                List.copyOf(directory.setAside()));
     }
 
-    /** A member list that was damaged, or is gone, may have named others; so it must be there still. */
-    static boolean alwaysAlone(TopologyFiles files, List<Topology> lists, Lives lives, String self) throws IOException {
-        return files.exists(StartingTopology.FILE)
-                && !lives.knowAnybody()
-                && lists.stream().flatMap(list -> list.entries().stream()).allMatch(entry -> entry.id()
-                        .equals(self));
+    /**
+     * Remembers by which settings the keys are spread over the cluster. Nodes receive keys when the members change, not when the
+     * settings do: with other settings they would answer "never heard of it" for keys that others hold.
+     *
+     * @throws StorageException WRONG_PLACEMENT when the keys were spread by other settings, and these may not change
+     */
+    static void keepPlacement(StateDirectory directory, Placement configured, boolean mayChange) throws IOException {
+        Placement before = directory.read(StateFile.PLACEMENT).orElse(null);
+        if (configured.equals(before)) {
+            return;
+        }
+        if (before != null && !mayChange) {
+            throw new StorageException(
+                    StorageException.Kind.WRONG_PLACEMENT,
+                    "These data belong to a cluster: start with" + flags(before, configured)
+                            + ", or alone with another --data-dir");
+        }
+        if (!directory.tryWrite(StateFile.PLACEMENT, configured)) {
+            // What is there is not true any more, and would be held against the next start.
+            directory.delete(StateFile.PLACEMENT);
+        }
+    }
+
+    /** What the last start was told and this one was not, each flag behind a space. */
+    private static String flags(Placement before, Placement configured) {
+        return (before.n() == configured.n() ? "" : " --n " + before.n())
+                + (before.vnodes() == configured.vnodes() ? "" : " --set cluster.vnodes=" + before.vnodes());
+    }
+
+    /**
+     * What is left of the stored voter under these settings: nothing when its lists gave the keys to voters by others. To be called
+     * once the node may start with them.
+     */
+    static VoterState voterUnder(KvorumConfig config, VoterState stored, StateDirectory directory) throws IOException {
+        if (stored == null
+                || (stored.placement().equals(config.placement())
+                        && stored.voter().id().equals(config.node().id()))) {
+            return stored;
+        }
+        directory.deleteDurably(StateFile.VOTER);
+        return null;
     }
 }

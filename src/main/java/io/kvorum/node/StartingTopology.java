@@ -18,13 +18,6 @@ import org.slf4j.LoggerFactory;
 final class StartingTopology {
     private static final Logger LOG = LoggerFactory.getLogger(StartingTopology.class);
 
-    /** The last known member list, in the data directory. */
-    static final String FILE = "cluster.json";
-
-    private static final String WITHOUT_IT =
-            "the node asks the peers of its configuration for the members; without peers"
-                    + " there, start it with --join <member>";
-
     private StartingTopology() {}
 
     /**
@@ -34,9 +27,9 @@ final class StartingTopology {
      * @return null when there is none
      * @throws io.kvorum.storage.StorageException when the list on disk is damaged
      */
-    static Topology read(TopologyFiles files, KvorumConfig config, String address) throws IOException {
+    static Topology read(StateDirectory directory, KvorumConfig config, String address) throws IOException {
         List<Member> configured = configured(config, address);
-        Topology topology = files.read(FILE, WITHOUT_IT);
+        Topology topology = directory.read(StateFile.TOPOLOGY).orElse(null);
         if (topology == null) {
             return null;
         }

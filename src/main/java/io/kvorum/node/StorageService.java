@@ -4,7 +4,6 @@ import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.bus.StorageMessages.Found;
-import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -13,7 +12,6 @@ import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.repair.OldRecords;
 import io.kvorum.replication.repair.ReservedRecords;
-import io.kvorum.replication.voters.VoterCodec;
 import io.kvorum.storage.Appended;
 import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
@@ -29,6 +27,7 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Answers {@link StorageMessages} out of a storage engine. Used on one loop, but for what scrapes of the metrics ask. */
@@ -123,18 +122,10 @@ public final class StorageService {
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
                 .on(StorageMessages.Receive.class, receive -> merge(receive.records(), engine::receive))
                 .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
-                .on(StorageMessages.SaveTopology.class, save -> save(StartingTopology.FILE, save.topology()))
-                .on(StorageMessages.SaveSettled.class, save -> save(SettledTopology.FILE, save.topology()))
-                .on(
-                        StorageMessages.SaveLives.class,
-                        save -> save(StartingLives.FILE, save.lives().toJson()))
-                .on(
-                        StorageMessages.SaveLevels.class,
-                        save -> save(StartingLevels.FILE, save.levels().toJson()))
-                .on(StorageMessages.SaveVoter.class, save -> save(StartingVoter.FILE, VoterCodec.encode(save.state())))
+                .on(StorageMessages.SaveFile.class, this::save)
                 .on(StorageMessages.NextReserved.class, this::reserved)
-                .on(StorageMessages.RaiseLevel.class, raise -> raise(raise.level()))
-                .on(StorageMessages.ForgetLoss.class, forget -> forgetLoss())
+                .on(StorageMessages.RaiseLevel.class, raise -> future(done -> engine.raise(raise.level(), done)))
+                .on(StorageMessages.ForgetLoss.class, forget -> future(engine::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
                 .on(StorageMessages.NextSlice.class, next -> Future.succeededFuture(walks.next(next)))
                 .on(StorageMessages.NextEnded.class, next -> Future.succeededFuture(ended(next)))
@@ -264,9 +255,7 @@ public final class StorageService {
     }
 
     private Future<Void> durable(long sequence) {
-        Promise<Void> durable = Promise.promise();
-        engine.whenDurable(sequence, failure -> complete(durable, failure));
-        return durable.future();
+        return future(done -> engine.whenDurable(sequence, done));
     }
 
     private Future<Void> snapshot() {
@@ -295,26 +284,8 @@ public final class StorageService {
                         "The snapshot could not be written: " + failure.getMessage());
     }
 
-    private Future<Void> save(String file, Topology topology) {
-        return save(file, topology.toJson());
-    }
-
-    private Future<Void> save(String file, byte[] content) {
-        Promise<Void> written = Promise.promise();
-        engine.replaceFile(file, content, failure -> complete(written, failure));
-        return written.future();
-    }
-
-    private Future<Void> raise(int level) {
-        Promise<Void> raised = Promise.promise();
-        engine.raise(level, failure -> complete(raised, failure));
-        return raised.future();
-    }
-
-    private Future<Void> forgetLoss() {
-        Promise<Void> forgotten = Promise.promise();
-        engine.forgetLoss(failure -> complete(forgotten, failure));
-        return forgotten.future();
+    private Future<Void> save(StorageMessages.SaveFile file) {
+        return future(done -> engine.replaceFile(file.name(), file.content(), done));
     }
 
     private Future<Void> renewActor() {
@@ -330,18 +301,15 @@ public final class StorageService {
         return new StorageMessages.Stats(engine.keyCount());
     }
 
-    private static void complete(Promise<Void> promise, Throwable failureOrNull) {
-        if (failureOrNull == null) {
-            promise.complete();
-        } else {
-            promise.fail(failureOrNull);
-        }
+    /** Begins an operation of the engine, which calls back with its failure, or with null. */
+    private static Future<Void> future(Consumer<Consumer<Throwable>> operation) {
+        Promise<Void> ended = Promise.promise();
+        operation.accept(failure -> ended.complete(null, failure));
+        return ended.future();
     }
 
     /** Makes durable what is pending, takes a last snapshot and leaves the mark of a clean shutdown. */
     public Future<Void> close() {
-        Promise<Void> closed = Promise.promise();
-        engine.close(failure -> complete(closed, failure));
-        return closed.future();
+        return future(engine::close);
     }
 }

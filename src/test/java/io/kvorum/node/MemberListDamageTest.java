@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -26,8 +28,8 @@ class MemberListDamageTest {
     private static final Topology CONFIGURED =
             Topology.initial(List.of(new Member("node1", "localhost:8081"), new Member("node2", "localhost:8082")));
     private static final Topology GROWN = CONFIGURED.join(new Member("node3", "localhost:8083"));
-    private static final Map<String, byte[]> SOUND =
-            new TreeMap<>(Map.of(StartingTopology.FILE, GROWN.toJson(), SettledTopology.FILE, CONFIGURED.toJson()));
+    private static final Map<String, byte[]> SOUND = new TreeMap<>(
+            Map.of(StateFile.TOPOLOGY.name(), GROWN.toJson(), StateFile.SETTLED.name(), CONFIGURED.toJson()));
 
     private final ManualClock clock = new ManualClock();
 
@@ -35,14 +37,19 @@ class MemberListDamageTest {
     private record Lists(Topology starting, Topology settled) {}
 
     private Lists read(Disk disk, boolean salvage) throws IOException {
-        TopologyFiles files = new TopologyFiles(disk, clock, salvage);
+        StateDirectory files = new StateDirectory(disk, clock, salvage);
         Topology stored = StartingTopology.read(files, CONFIG, "localhost:8081");
         Topology starting = stored == null ? CONFIGURED : stored;
-        return new Lists(starting, SettledTopology.read(files, new Arrival.Start(starting, starting), "node1"));
+        StoredState state = new StoredState(files, stored, null, Lives.of(Life.first(() -> 7)), null, false, false);
+        return new Lists(
+                starting,
+                StartingState.read(state, new Arrival.Start(starting, starting), CONFIG)
+                        .settled());
     }
 
     private static FaultyDisk with(String file, byte[] content) {
         Map<String, byte[]> changed = new TreeMap<>(SOUND);
+        changed.put(StateFile.PLACEMENT.name(), StateFile.PLACEMENT.encoder().apply(CONFIG.placement()));
         changed.put(file, content);
         return FaultyDisk.holding(changed);
     }
@@ -64,7 +71,7 @@ class MemberListDamageTest {
     @Test
     void sound_lists_are_taken_as_they_are() throws IOException {
         for (boolean salvage : new boolean[] {false, true}) {
-            FaultyDisk disk = FaultyDisk.holding(SOUND);
+            FaultyDisk disk = with(StateFile.TOPOLOGY.name(), GROWN.toJson());
             assertThat(read(disk, salvage)).isEqualTo(new Lists(GROWN, CONFIGURED));
             assertThat(disk.operations()).isZero();
         }
@@ -92,7 +99,7 @@ class MemberListDamageTest {
             for (byte[] content : damaged(SOUND.get(file))) {
                 FaultyDisk disk = with(file, content);
                 Lists lists = read(disk, true);
-                boolean settledIsSound = file.equals(StartingTopology.FILE);
+                boolean settledIsSound = file.equals(StateFile.TOPOLOGY.name());
                 assertThat(lists.starting()).isEqualTo(settledIsSound ? CONFIGURED : GROWN);
                 assertThat(lists.settled().isMember("node1")).isEqualTo(settledIsSound);
                 assertThat(disk.files().get(file + ".damaged-" + clock.wallMillis()))
@@ -105,7 +112,7 @@ class MemberListDamageTest {
 
     @Test
     void a_settled_list_that_was_moved_away_leaves_a_node_that_holds_nothing_for_sure() throws IOException {
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StartingTopology.FILE, GROWN.toJson()));
+        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.TOPOLOGY.name(), GROWN.toJson()));
         assertThat(read(disk, false).settled().isMember("node1")).isFalse();
     }
 
@@ -113,17 +120,18 @@ class MemberListDamageTest {
     void a_node_that_starts_for_the_first_time_holds_all_that_its_list_gives_it() throws IOException {
         FaultyDisk disk = new FaultyDisk();
         assertThat(read(disk, false)).isEqualTo(new Lists(CONFIGURED, CONFIGURED));
-        assertThat(disk.afterPowerLoss(() -> false).files()).containsOnlyKeys(SettledTopology.FILE);
+        assertThat(disk.afterPowerLoss(() -> false).files())
+                .containsOnlyKeys(StateFile.SETTLED.name(), StateFile.PLACEMENT.name());
     }
 
     @Test
     void a_power_loss_in_the_middle_of_it_leaves_what_can_be_started_again_and_still_claims_nothing()
             throws IOException {
-        byte[] content = Arrays.copyOf(SOUND.get(SettledTopology.FILE), 20);
+        byte[] content = Arrays.copyOf(SOUND.get(StateFile.SETTLED.name()), 20);
         boolean whole = false;
         for (int operation = 0; !whole; operation++) {
             for (boolean survives : new boolean[] {false, true}) {
-                FaultyDisk disk = with(SettledTopology.FILE, content);
+                FaultyDisk disk = with(StateFile.SETTLED.name(), content);
                 disk.losePowerAt(operation);
                 try {
                     read(disk, true);

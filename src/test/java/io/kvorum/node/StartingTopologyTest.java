@@ -25,8 +25,8 @@ class StartingTopologyTest {
         String configured =
                 Stream.of(peers).map(peer -> peer.id() + "=" + peer.address()).collect(Collectors.joining(","));
         KvorumConfig config = Configs.of("node.id=node1", "cluster.peers=" + configured);
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StartingTopology.FILE, onDisk.toJson()));
-        return StartingTopology.read(new TopologyFiles(disk, new ManualClock(), false), config, address)
+        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.TOPOLOGY.name(), onDisk.toJson()));
+        return StartingTopology.read(new StateDirectory(disk, new ManualClock(), false), config, address)
                 .members();
     }
 

@@ -10,6 +10,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.replication.voters.VoterCodec;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.ManualClock;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,43 +22,47 @@ class StartingVoterTest {
     private final byte[] file = VoterCodec.encode(state);
 
     private FaultyDisk disk() {
-        return FaultyDisk.holding(Map.of(StartingVoter.FILE, file, StartingLives.FILE, new byte[1]));
+        return FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file, StateFile.LIVES.name(), new byte[1]));
+    }
+
+    private static StateDirectory directory(FaultyDisk disk) {
+        return new StateDirectory(disk, new ManualClock(), false);
     }
 
     private static void assertForgotten(VoterState read, FaultyDisk disk) {
         assertThat(read).isNull();
-        assertThat(disk.afterPowerLoss(() -> false).files()).doesNotContainKey(StartingVoter.FILE);
+        assertThat(disk.afterPowerLoss(() -> false).files()).doesNotContainKey(StateFile.VOTER.name());
     }
 
     @Test
     void voter_stays_what_it_was() throws IOException {
-        assertThat(StartingVoter.under(config, StartingVoter.read(disk(), false), disk()))
+        assertThat(StartingState.voterUnder(config, StoredState.readVoter(directory(disk()), false), directory(disk())))
                 .isEqualTo(state);
     }
 
     @Test
     void salvage_that_left_records_out_makes_a_new_voter() throws IOException {
         FaultyDisk disk = disk();
-        assertForgotten(StartingVoter.read(disk, true), disk);
+        assertForgotten(StoredState.readVoter(directory(disk), true), disk);
     }
 
     @Test
     void restored_copy_makes_a_new_voter() throws IOException {
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StartingVoter.FILE, file));
-        assertForgotten(StartingVoter.read(disk, false), disk);
+        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file));
+        assertForgotten(StoredState.readVoter(directory(disk), false), disk);
     }
 
     @Test
     void damage_makes_a_new_voter() throws IOException {
         file[20] ^= 1;
         FaultyDisk disk = disk();
-        assertForgotten(StartingVoter.read(disk, false), disk);
+        assertForgotten(StoredState.readVoter(directory(disk), false), disk);
     }
 
     @Test
     void another_number_of_replicas_makes_a_new_voter() throws IOException {
         FaultyDisk disk = disk();
         VoterState before = new VoterState(new Placement(5, config.cluster().vnodes()), state.franchise(), Pledge.NONE);
-        assertForgotten(StartingVoter.under(config, before, disk), disk);
+        assertForgotten(StartingState.voterUnder(config, before, directory(disk)), disk);
     }
 }

@@ -16,6 +16,7 @@ import io.kvorum.node.Discovery;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.node.NodeView;
 import io.kvorum.node.StartingState;
+import io.kvorum.node.StateDirectory;
 import io.kvorum.node.StorageService;
 import io.kvorum.node.StoredState;
 import io.kvorum.peer.Wire;
@@ -104,8 +105,8 @@ final class SimProcess {
         Promise<Void> read = Promise.promise();
         loop.run(
                 () -> {
-                    StoredState.Ports reading = new StoredState.Ports(disk, clock, ports.entropy(), false);
-                    return StoredState.read(reading, config, address, storage);
+                    StateDirectory directory = new StateDirectory(disk, clock, false);
+                    return StoredState.read(directory, ports.entropy(), config, address, storage);
                 },
                 known -> {
                     stored = known;
