@@ -9,13 +9,13 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
-import io.kvorum.replication.TransferPage;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
-import io.kvorum.replication.voters.VoterMessages.Consent;
-import io.kvorum.replication.voters.VoterMessages.Motion;
-import io.kvorum.replication.voters.VoterMessages.Pull;
-import io.kvorum.replication.voters.VoterMessages.Report;
+import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
@@ -85,7 +85,7 @@ public final class CoordinatorMessages {
     public record HearVoter(Report report) implements AboutNode<Report> {}
 
     /** A step in the election of the next voter list; answered with null while this node cannot take part. */
-    public record Elect(Motion motion) implements AboutNode<Consent> {}
+    public record Elect(ElectionRequest request) implements AboutNode<ElectionReply> {}
 
     /** A new replica's question for reserved keys; answered with null when those of this node do not count. */
     public record GiveReserved(Pull pull) implements AboutNode<TransferPage> {}

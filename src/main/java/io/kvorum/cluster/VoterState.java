@@ -8,22 +8,22 @@ import io.kvorum.ring.Placement;
  * @param placement by which the lists give keys to voters
  * @param pledge for the list that is to follow the one in force
  */
-public record VoterState(Placement placement, Franchise franchise, Pledge pledge) {
+public record VoterState(Placement placement, VotingRights rights, Pledge pledge) {
     public Voter voter() {
-        return franchise.voter();
+        return rights.voter();
     }
 
     public VoterLists lists() {
-        return franchise.lists();
+        return rights.lists();
     }
 
-    /** The same with another franchise. A pledge binds one voter in one election. */
-    public VoterState with(Franchise next) {
+    /** The same with other rights. A pledge binds one voter in one election. */
+    public VoterState with(VotingRights next) {
         boolean binds = next.voter().equals(voter()) && next.lists().endsLike(lists());
         return new VoterState(placement, next, binds ? pledge : Pledge.NONE);
     }
 
     public VoterState with(Pledge next) {
-        return new VoterState(placement, franchise, next);
+        return new VoterState(placement, rights, next);
     }
 }

@@ -10,7 +10,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;

@@ -17,7 +17,7 @@ import io.kvorum.http.server.Connections;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.VertxScheduler;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

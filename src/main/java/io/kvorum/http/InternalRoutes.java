@@ -21,7 +21,7 @@ import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.ReplicateCodec;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Record;

@@ -6,7 +6,8 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Peers;
-import io.kvorum.replication.Membership;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Feeds the {@link ClusterClock} with the answers to pings, holds requests back until the clocks are compared, and refuses those that need
  * a time which the node does not have. Used on the coordinator's loop.
  */
-final class ClockWatch implements Membership.Listener {
+final class ClockWatch implements TopologyListener {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
 
     private final String self;

@@ -2,7 +2,7 @@ package io.kvorum.node;
 
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.MemberEntry;
-import io.kvorum.replication.LevelWatch;
+import io.kvorum.replication.members.LevelWatch;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.List;

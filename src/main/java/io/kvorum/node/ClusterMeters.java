@@ -4,11 +4,12 @@ import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.peer.Peers;
-import io.kvorum.replication.LevelWatch;
-import io.kvorum.replication.Membership;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.paxos.voters.VoterWatch;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Redelivery;
-import io.kvorum.replication.voters.VoterWatch;
 import io.kvorum.ring.Ring;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -80,7 +81,7 @@ final class ClusterMeters {
             Redelivery redelivery,
             AntiEntropy antiEntropy,
             Map<String, List<Gauge>> shown)
-            implements Membership.Listener {
+            implements TopologyListener {
         PerMember(MeterRegistry registry, Peers peers, Redelivery redelivery, AntiEntropy antiEntropy) {
             this(registry, peers, redelivery, antiEntropy, new HashMap<>());
         }

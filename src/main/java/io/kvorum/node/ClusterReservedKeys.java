@@ -2,9 +2,9 @@ package io.kvorum.node;
 
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
-import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.ExpiredValueSweep;
 import io.kvorum.replication.repair.RecordWalk;
 import io.kvorum.replication.repair.ReservedKeyPurge;

@@ -7,10 +7,10 @@ import io.kvorum.peer.PeerReplicas;
 import io.kvorum.port.Entropy;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
-import io.kvorum.replication.KeyQueues;
-import io.kvorum.replication.OwnVotes;
-import io.kvorum.replication.RoundPorts;
-import io.kvorum.replication.Voters;
+import io.kvorum.replication.paxos.KeyQueues;
+import io.kvorum.replication.paxos.LocalAcceptor;
+import io.kvorum.replication.paxos.RoundPorts;
+import io.kvorum.replication.paxos.voters.Voters;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.Dot;
 import io.vertx.core.Future;
@@ -27,7 +27,7 @@ final class ClusterRounds implements RoundPorts {
     private final ClockWatch clocks;
     private final OwnStorage storage;
     private final KeyQueues queues;
-    private final OwnVotes own;
+    private final LocalAcceptor own;
     private final PeerReplicas peers;
     private final Backoff pauses;
     private final BooleanSupplier purgesReservedKeys;
@@ -47,7 +47,7 @@ final class ClusterRounds implements RoundPorts {
         this.clocks = clocks;
         this.storage = storage;
         this.queues = queues;
-        this.own = new OwnVotes(
+        this.own = new LocalAcceptor(
                 voters, queues, steps -> storage.take(steps, config.limits().batchBytes()));
         this.peers = peers;
         this.pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, entropy);

@@ -6,7 +6,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Peers;
 import io.kvorum.port.Clock;
-import io.kvorum.replication.Membership;
+import io.kvorum.replication.members.Membership;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,13 +8,13 @@ import io.kvorum.cluster.VoterState;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.VoterCalls;
-import io.kvorum.replication.TransferPage;
-import io.kvorum.replication.voters.VoterMessages.Consent;
-import io.kvorum.replication.voters.VoterMessages.Motion;
-import io.kvorum.replication.voters.VoterMessages.Pull;
-import io.kvorum.replication.voters.VoterMessages.Report;
-import io.kvorum.replication.voters.VoterPorts;
-import io.kvorum.replication.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.paxos.voters.VoterPorts;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ClusterVoters implements VoterPorts {
     /** Has this answer what other nodes ask. */
     void addTo(HandlerTable handlers) {
         handlers.on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
-                .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.motion()))
+                .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.request()))
                 .on(CoordinatorMessages.GiveReserved.class, give -> give(give.pull()));
     }
 
@@ -88,8 +88,8 @@ final class ClusterVoters implements VoterPorts {
     }
 
     @Override
-    public Future<Consent> propose(Motion motion) {
-        return ask(motion.to().id(), VoterCalls.ELECT, motion);
+    public Future<ElectionReply> propose(ElectionRequest request) {
+        return ask(request.to().id(), VoterCalls.ELECT, request);
     }
 
     @Override

@@ -20,21 +20,23 @@ import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.FirstContact;
 import io.kvorum.replication.HeldKeys;
-import io.kvorum.replication.KeyQueues;
+import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.LevelWatch;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.Membership;
-import io.kvorum.replication.OwnEntry;
-import io.kvorum.replication.RangeTransfer;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.TransferListener;
-import io.kvorum.replication.Voters;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.LocalMember;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.members.StartupGate;
+import io.kvorum.replication.paxos.KeyQueues;
+import io.kvorum.replication.paxos.Proposer;
+import io.kvorum.replication.paxos.voters.VoteGate;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.Voters;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Cleanup;
 import io.kvorum.replication.repair.Forgetting;
@@ -42,8 +44,8 @@ import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.Redelivery;
 import io.kvorum.replication.repair.TombstonePurge;
-import io.kvorum.replication.voters.VoteGate;
-import io.kvorum.replication.voters.VoterWatch;
+import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -69,9 +71,9 @@ public final class CoordinatorService {
     private final Ports ports;
     private final Listeners listeners;
     private final Membership membership;
-    private final LifeWatch lifeWatch;
+    private final IncarnationWatch incarnations;
     private final LevelWatch levelWatch;
-    private final OwnEntry ownEntry;
+    private final LocalMember ownEntry;
     private final Peers peers;
     private final ClockWatch clocks;
     private final AntiEntropy antiEntropy;
@@ -84,9 +86,10 @@ public final class CoordinatorService {
     private final ClusterVoters voters;
     private final VoteGate voteGate;
     private final ClusterRounds rounds;
+    private final Proposer proposer;
     private final Coordinator coordinator;
     private final RangeTransfer transfer;
-    private final FirstContact firstContact;
+    private final StartupGate startup;
     private final Introduction introduction;
     private final ClusterViews views;
     private final RequestService requests;
@@ -127,14 +130,14 @@ public final class CoordinatorService {
         membership = new Membership(
                 starting.topology(), config.cluster().vnodes(), topology -> storage.save(StateFile.TOPOLOGY, topology));
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
-        lifeWatch = lifeWatch(settings);
+        incarnations = incarnations(settings);
         levelWatch = new LevelWatch(
-                starting.topology(), starting.levels(), new ClusterLevels(storage, view, () -> voters().goOn()));
+                starting.topology(), starting.levels(), new ClusterLevels(storage, view, () -> voters().advance()));
         peers = new Peers(
                 ports.wire(),
                 NodeOptions.peers(config, address),
                 membership,
-                lifeWatch,
+                incarnations,
                 levelWatch,
                 ports.clock(),
                 ports.scheduler()::soon,
@@ -151,15 +154,17 @@ public final class CoordinatorService {
         forgetting = new Forgetting(settings, replication, storage::ended, storage::forget, membership::ring);
         redelivery = new Redelivery(
                 settings, replication, node -> membership.topology().isMember(node), backoff(), antiEntropy::missed);
-        coordinator = new Coordinator(settings, replication, view::ring, redelivery, rounds);
-        firstContact = new FirstContact(peers::pingAll, lifeWatch, storage::renewActor);
-        requests = new RequestService(coordinator, firstContact, levelWatch, clocks, replication);
+        LargeReads largeReads = new LargeReads(settings.readBytes());
+        proposer = new Proposer(settings, replication, view::ring, rounds, redelivery, largeReads);
+        coordinator = new Coordinator(settings, replication, view::ring, redelivery, proposer, largeReads);
+        startup = new StartupGate(peers::pingAll, incarnations, storage::renewActor);
+        requests = new RequestService(coordinator, proposer, startup, levelWatch, clocks, replication);
         introduction = new Introduction(config.cluster().join(), peers);
         views = new ClusterViews(config, membership, peers, ports.clock());
         transfer = new RangeTransfer(
                 settings, config.cluster().vnodes(), starting.settled(), view.readGate(), transferPorts());
         reservedKeys = reservedKeys(settings, replication);
-        ownEntry = new OwnEntry(
+        ownEntry = new LocalMember(
                 new Member(config.node().id(), address),
                 () -> ClusterLevels.attributes(
                         levelWatch.levels(), config.node().zone(), config.tls().isOn()),
@@ -169,8 +174,8 @@ public final class CoordinatorService {
         voters.addTo(matters);
     }
 
-    private LifeWatch lifeWatch(ReplicationSettings settings) {
-        return new LifeWatch(
+    private IncarnationWatch incarnations(ReplicationSettings settings) {
+        return new IncarnationWatch(
                 settings.self(),
                 starting.topology(),
                 starting.lives(),
@@ -188,7 +193,7 @@ public final class CoordinatorService {
                 config.conflicts(),
                 membership::topology,
                 () -> levelWatch.isReached(Level.CONDITIONAL_WRITES),
-                lifeWatch::isConfirmed,
+                incarnations::isConfirmed,
                 ports.scheduler(),
                 ports.entropy());
     }
@@ -229,7 +234,7 @@ public final class CoordinatorService {
     }
 
     private Future<?> rewrite(String key) {
-        return coordinator.rewrite(key);
+        return proposer.rewrite(key);
     }
 
     /** In this order they hear of a change. */
@@ -237,14 +242,14 @@ public final class CoordinatorService {
         membership.addListener(ownEntry);
         // Before others see the topology: whoever knows the new one must find the read gate in step with it.
         membership.addListener(transfer);
-        membership.addListener(lifeWatch);
+        membership.addListener(incarnations);
         membership.addListener(levelWatch);
         membership.addListener(antiEntropy);
         membership.addListener(cleanup);
         membership.addListener((after, before, now) -> {
             view.show(new Layout(after, now));
             after.departed().forEach(redelivery::forget);
-            voters().goOn();
+            voters().advance();
         });
     }
 
@@ -272,7 +277,7 @@ public final class CoordinatorService {
     }
 
     /** Keeps the lives on this node's disk. */
-    private final class LivesOnDisk implements LifeWatch.Store {
+    private final class LivesOnDisk implements IncarnationWatch.Store {
         @Override
         public Future<Void> save(Lives changed) {
             return storage.save(StateFile.LIVES, changed);
@@ -309,19 +314,19 @@ public final class CoordinatorService {
         if (starting.forgotStarts()) {
             // When all nodes were restored from copies, none remembers this start.
             // But some may hold later dots of the actor.
-            firstContact.settleActor();
+            startup.settleActor();
         }
         Future<Void> remembered = starting.lostRecords() && starting.alwaysAlone()
                 ? startAfterOwnLoss()
-                : lifeWatch.start(starting.lostRecords());
+                : incarnations.start(starting.lostRecords());
         view.show(new Layout(starting.topology(), membership.ring()));
         antiEntropy.start();
         cleanup.start();
         purge.start();
         forgetting.start();
         reservedKeys.start();
-        voters().goOn();
-        levelWatch.goOn();
+        voters().advance();
+        levelWatch.advance();
         ports.scheduler().after(LEVELS_MILLIS, () -> ClusterLevels.report(levelWatch));
         beat();
         return remembered
@@ -340,8 +345,8 @@ public final class CoordinatorService {
      * still finds out that it lacks data.
      */
     private Future<Void> startAfterOwnLoss() {
-        firstContact.settleActor();
-        return lifeWatch.start(false).compose(started -> storage.forgetLoss());
+        startup.settleActor();
+        return incarnations.start(false).compose(started -> storage.forgetLoss());
     }
 
     private void beat() {
@@ -349,8 +354,8 @@ public final class CoordinatorService {
             clocks.report();
             peers.pingAll();
             introduction.again();
-            lifeWatch.saveLossAgain();
-            levelWatch.goOn();
+            incarnations.saveLossAgain();
+            levelWatch.advance();
             ownEntry.correct();
             voters().beat();
             beat();
@@ -364,7 +369,7 @@ public final class CoordinatorService {
                 .on(CoordinatorMessages.PurgeReserved.class, purge -> reservedKeys.answer(purge.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, this::listHeld)
-                .on(CoordinatorMessages.Hear.class, told -> lifeWatch.hear(told.node(), told.life(), told.knows()))
+                .on(CoordinatorMessages.Hear.class, told -> incarnations.hear(told.node(), told.life(), told.knows()))
                 .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
                 .on(
                         CoordinatorMessages.CatchUp.class,
@@ -431,12 +436,12 @@ public final class CoordinatorService {
 
     /** Takes clients' requests from now on; to be called once the node knows its cluster. */
     public void open() {
-        firstContact.open();
+        startup.open();
     }
 
     /** Takes none any more. */
     void shut() {
-        firstContact.shut();
+        startup.shut();
     }
 
     /** Records and keys that wait to be sent, over all peers. */

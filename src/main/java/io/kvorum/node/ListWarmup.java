@@ -8,11 +8,12 @@ import io.kvorum.protocol.KeysCodec;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.ListJson;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestOptions;
@@ -87,7 +88,8 @@ final class ListWarmup {
         ReplicationPorts ports = new ReplicationPorts(
                 new ClusterReplicas(NODE, storage, null, null), clock, (millis, task) -> () -> {}, null);
         Ring ring = Ring.of(1, List.of(NODE), 1);
-        Coordinator coordinator = new Coordinator(alone, ports, () -> ring, null, null);
+        Coordinator coordinator =
+                new Coordinator(alone, ports, () -> ring, null, null, new LargeReads(alone.readBytes()));
         byte[] json = null;
         for (int i = 0; i < PAGES; i++) {
             json = ListJson.page(coordinator

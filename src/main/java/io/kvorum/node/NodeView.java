@@ -4,7 +4,7 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Ring;
 
 /**

@@ -4,9 +4,10 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.Question;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.FirstContact;
-import io.kvorum.replication.LevelWatch;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.StartupGate;
+import io.kvorum.replication.paxos.Proposer;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
@@ -25,7 +26,8 @@ import java.util.function.Supplier;
  */
 final class RequestService {
     private final Coordinator coordinator;
-    private final FirstContact contact;
+    private final Proposer proposer;
+    private final StartupGate contact;
     private final LevelWatch levels;
     private final ClockWatch clocks;
     private final ReplicationPorts ports;
@@ -44,7 +46,8 @@ final class RequestService {
      */
     RequestService(
             Coordinator coordinator,
-            FirstContact contact,
+            Proposer proposer,
+            StartupGate contact,
             LevelWatch levels,
             ClockWatch clocks,
             ReplicationPorts ports) {
@@ -52,6 +55,7 @@ final class RequestService {
         this.levels = levels;
         this.clocks = clocks;
         this.coordinator = coordinator;
+        this.proposer = proposer;
         this.contact = contact;
     }
 
@@ -109,7 +113,7 @@ final class RequestService {
         contact.requireOpen();
         return clocks.onceCompared(() -> {
             clocks.requireTime();
-            return coordinator.readForwarded(read.key(), read.deadlineNanos());
+            return proposer.readForwarded(read.key(), read.deadlineNanos());
         });
     }
 

@@ -4,7 +4,7 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
-import io.kvorum.replication.voters.VoterCodec;
+import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.ring.Placement;
 import io.kvorum.storage.SealedJson;
 import io.kvorum.version.MalformedRecordException;

@@ -2,8 +2,8 @@ package io.kvorum.node;
 
 import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Topology;
-import io.kvorum.replication.ReadGate;
-import io.kvorum.replication.TransferListener;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

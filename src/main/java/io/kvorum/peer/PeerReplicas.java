@@ -17,7 +17,7 @@ import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.RoundPorts} says. */
+/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.paxos.RoundPorts} says. */
 public final class PeerReplicas {
     private final Peers peers;
     private final Clock clock;

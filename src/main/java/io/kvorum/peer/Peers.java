@@ -12,12 +12,13 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
-import io.kvorum.replication.LevelWatch;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.Membership;
-import io.kvorum.replication.TransferPage;
-import io.kvorum.replication.TransferRequest;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * The links to all other members, kept in step with the topology, and the spreading of topologies: a node that hears of
  * a topology other than its own exchanges with whoever told it, until both hold the same.
  */
-public final class Peers implements Membership.Listener {
+public final class Peers implements TopologyListener {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final long FIRST_BACKOFF_MILLIS = 100;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
@@ -45,7 +46,7 @@ public final class Peers implements Membership.Listener {
     private final PeerSettings settings;
     private final PeerHttp http;
     private final Membership membership;
-    private final LifeWatch lifeWatch;
+    private final IncarnationWatch lifeWatch;
     private final LevelWatch levelWatch;
     private final Clock clock;
     private final Consumer<Runnable> soon;
@@ -77,7 +78,7 @@ public final class Peers implements Membership.Listener {
             Wire wire,
             PeerSettings settings,
             Membership membership,
-            LifeWatch lifeWatch,
+            IncarnationWatch lifeWatch,
             LevelWatch levelWatch,
             Clock clock,
             Consumer<Runnable> soon,

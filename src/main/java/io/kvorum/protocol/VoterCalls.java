@@ -8,12 +8,12 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
-import io.kvorum.replication.TransferPage;
-import io.kvorum.replication.voters.VoterCodec;
-import io.kvorum.replication.voters.VoterMessages.Consent;
-import io.kvorum.replication.voters.VoterMessages.Motion;
-import io.kvorum.replication.voters.VoterMessages.Pull;
-import io.kvorum.replication.voters.VoterMessages.Report;
+import io.kvorum.replication.paxos.voters.VoterCodec;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.vertx.core.buffer.Buffer;
@@ -41,13 +41,13 @@ public final class VoterCalls {
                     .beforeCatchingUp());
 
     /** A step in the election of the next voter list. */
-    public static final PeerCall<Motion, Consent> ELECT = new PeerCall<>(
+    public static final PeerCall<ElectionRequest, ElectionReply> ELECT = new PeerCall<>(
             route("/internal/elect"),
-            motion -> Buffer.buffer(VoterCodec.encode(motion)),
-            (motion, body) -> answer(body, VoterCodec::consent),
-            ByPart.<Consent, Elect>of(
+            request -> Buffer.buffer(VoterCodec.encode(request)),
+            (request, body) -> answer(body, VoterCodec::reply),
+            ByPart.<ElectionReply, Elect>of(
                             Elect.class,
-                            (body, rules, deadline) -> new Elect(request(body, VoterCodec::motion)),
+                            (body, rules, deadline) -> new Elect(request(body, VoterCodec::request)),
                             Route.JSON,
                             VoterCodec::encode)
                     .beforeCatchingUp());

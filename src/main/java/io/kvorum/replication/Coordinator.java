@@ -47,18 +47,17 @@ public final class Coordinator {
             ReplicationPorts ports,
             Supplier<Ring> ring,
             Hints hints,
-            RoundPorts roundPorts) {
+            Rounds rounds,
+            LargeReads largeReads) {
         this.settings = settings;
         this.ports = ports;
         this.ring = ring;
         this.hints = hints;
         this.reads = new ReadCoordination.Shared(
-                new ReadRepair(settings, ports),
-                new ReplicaPace(settings.peerTimeoutMillis()),
-                new LargeReads(settings.readBytes()));
+                new ReadRepair(settings, ports), new ReplicaPace(settings.peerTimeoutMillis()), largeReads);
         this.lists = new ListCoordination.Shared(
                 new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
-        this.rounds = new Rounds(settings, ports, roundPorts, hints, reads.largeReads());
+        this.rounds = rounds;
     }
 
     /**
@@ -75,7 +74,7 @@ public final class Coordinator {
             requireTime(request.deadlineNanos());
             if (request.isConditional()) {
                 rounds.requirePossible();
-                return inRounds(request, replicas, required);
+                return rounds.write(request, replicas, required);
             }
             if (!replicas.contains(settings.self())) {
                 return forward(request, replicas);
@@ -84,7 +83,7 @@ public final class Coordinator {
             if (request.changesEnd()) {
                 return seen(request)
                         .compose(seen -> settings.goesByRounds(seen.versioned())
-                                ? inRounds(request, replicas, required)
+                                ? rounds.write(request, replicas, required)
                                 : toReplicas(repeating(request, seen), replicas, required, asOf));
             }
             return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
@@ -134,7 +133,7 @@ public final class Coordinator {
                 return onReplicasInForce(request, asOf, met);
             }
             if (ReplicaFailures.isReserved(failure)) {
-                return inRounds(request.asAsked(), replicas, required);
+                return rounds.write(request.asAsked(), replicas, required);
             }
             Sibling sent = write.leftToRounds();
             return sent != null
@@ -142,46 +141,6 @@ public final class Coordinator {
                     : deleteThroughOthers(request, replicas, failure)
                             .compose(deleted -> onReplicasInForce(request, asOf, deleted));
         });
-    }
-
-    /** Rounds are right wherever they run. They queue at one node only so that they do not cross. */
-    private Future<WriteAnswer> inRounds(WriteRequest request, PreferenceList replicas, int required) {
-        String home = home(replicas);
-        if (request.forwarded() || home.equals(settings.self())) {
-            return rounds.write(request, required);
-        }
-        if (!replicas.contains(settings.self())) {
-            return forwardHome(request, home, required);
-        }
-        // The home may have failed meanwhile.
-        return rounds.writeInBorrowedTurn(request, required, home)
-                .compose(written -> written != null
-                        ? Future.succeededFuture(written)
-                        : forwardHome(request, home(replicas), required));
-    }
-
-    private Future<WriteAnswer> forwardHome(WriteRequest request, String home, int required) {
-        if (home.equals(settings.self())) {
-            return rounds.write(request, required);
-        }
-        ports.listener().forwarded(home);
-        return ports.replicas()
-                .forward(home, request)
-                .recover(failure -> ReplicaFailures.isForAnother(failure)
-                                && !ReplicaFailures.is(failure, FailureCode.OVERLOADED)
-                                && ports.millisUntil(request.deadlineNanos()) >= LEAST_MILLIS
-                        ? rounds.write(request, required)
-                        : Future.failedFuture(failure));
-    }
-
-    /** The first replica that is up; this node when none is. */
-    private String home(PreferenceList replicas) {
-        for (String node : replicas.nodes()) {
-            if (ports.replicas().admits(node)) {
-                return node;
-            }
-        }
-        return settings.self();
     }
 
     /**
@@ -239,27 +198,12 @@ public final class Coordinator {
     private Future<ReadAnswer> readInRounds(ReadRequest request) {
         rounds.requirePossible();
         requireTime(request.deadlineNanos());
-        return rounds.read(request.key(), () -> home(request.key()), request.deadlineNanos());
+        return rounds.read(request.key(), request.deadlineNanos());
     }
 
     private Future<ReadAnswer> readReserved(ReadRequest request) {
         requireTime(request.deadlineNanos());
-        return rounds.readReserved(request.key(), () -> home(request.key()), request.deadlineNanos());
-    }
-
-    private String home(String key) {
-        return home(ring.get().preferenceList(key, settings.spec().n()));
-    }
-
-    /** Reads linearizably for another node, which found the replicas unsettled. */
-    public Future<ReadAnswer> readForwarded(String key, long deadlineNanos) {
-        rounds.requirePossible();
-        return rounds.readHere(key, deadlineNanos);
-    }
-
-    /** Has a round write what stands of a key, which brings its replicas together whatever they have promised. */
-    public Future<ReadAnswer> rewrite(String key) {
-        return rounds.rewrite(key, ports.nanosIn(2 * settings.peerTimeoutMillis()));
+        return rounds.readReserved(request.key(), request.deadlineNanos());
     }
 
     /** Reads a key only for the read repair that follows. */
@@ -406,7 +350,7 @@ public final class Coordinator {
     }
 
     /** What the work throws becomes its failure. */
-    static <T> Future<T> guarded(Supplier<Future<T>> work) {
+    public static <T> Future<T> guarded(Supplier<Future<T>> work) {
         try {
             return work.get();
         } catch (RuntimeException e) {

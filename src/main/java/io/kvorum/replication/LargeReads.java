@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * Lets reads of large records begin only while there is memory for them, in the order they came: a hundred clients that
  * read a megabyte each must not be the end of a node. Used on one loop, but for {@link #waiting}.
  */
-final class LargeReads {
+public final class LargeReads {
     /**
      * What a read holds at most, in lengths of the record's line: the record of each replica, mostly three, with its line, where
      * they differ, and the answer.
@@ -25,12 +25,12 @@ final class LargeReads {
     private volatile int shownWaiting;
 
     /** @param limit bytes of memory that large reads may take together at present; one alone may take more */
-    LargeReads(LongSupplier limit) {
+    public LargeReads(LongSupplier limit) {
         this.limit = limit;
     }
 
     /** The place of a read in the queue. */
-    static final class Turn {
+    public static final class Turn {
         private final long bytes;
         private final Promise<Long> come = Promise.promise();
 
@@ -39,13 +39,13 @@ final class LargeReads {
         }
 
         /** Completes when the read may begin, with what it is to {@link LargeReads#leave} with. */
-        Future<Long> come() {
+        public Future<Long> come() {
             return come.future();
         }
     }
 
     /** Takes a place at the end of the queue, for a read of a record whose line is so long. */
-    Turn enter(long lineBytes) {
+    public Turn enter(long lineBytes) {
         Turn last = new Turn(COPIES * lineBytes);
         waiting.add(last);
         letIn();
@@ -53,13 +53,13 @@ final class LargeReads {
     }
 
     /** The read gave up waiting: its turn never comes, and it holds up no other. */
-    void forget(Turn turn) {
+    public void forget(Turn turn) {
         waiting.removeFirstOccurrence(turn);
         letIn();
     }
 
     /** The read holds no record any more. */
-    void leave(long bytes) {
+    public void leave(long bytes) {
         taken -= bytes;
         letIn();
     }
@@ -70,7 +70,7 @@ final class LargeReads {
     }
 
     /** What a request hears whose turn did not come in time. */
-    static KvorumException tooLate(long lineBytes) {
+    public static KvorumException tooLate(long lineBytes) {
         return new KvorumException(
                 FailureCode.OVERLOADED,
                 "The deadline passed while the read of a record of " + lineBytes

@@ -29,7 +29,7 @@ public final class ReplicaFailures {
      * Whether another replica may do what this one could not, without doing it twice. A missing quorum belongs to these: a
      * replica that cannot reach the others says so while they may well reach each other.
      */
-    static boolean isForAnother(Throwable failure) {
+    public static boolean isForAnother(Throwable failure) {
         return failure instanceof KvorumException known
                 && known.code().outcome() == Outcome.NOT_APPLIED
                 && known.code().retryable();
@@ -40,7 +40,7 @@ public final class ReplicaFailures {
         return is(failure, FailureCode.KEY_RESERVED);
     }
 
-    static boolean is(Throwable failure, FailureCode code) {
+    public static boolean is(Throwable failure, FailureCode code) {
         return failure instanceof KvorumException known && known.code() == code;
     }
 }

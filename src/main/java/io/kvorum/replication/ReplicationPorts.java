@@ -17,12 +17,12 @@ public record ReplicationPorts(Replicas replicas, Clock clock, Scheduler schedul
     }
 
     /** Milliseconds that are left until a deadline, 0 when it is over. */
-    long millisUntil(long deadlineNanos) {
+    public long millisUntil(long deadlineNanos) {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime()));
     }
 
     /** Whether a deadline is over. */
-    boolean isOver(long deadlineNanos) {
+    public boolean isOver(long deadlineNanos) {
         return deadlineNanos - clock.nanoTime() <= 0;
     }
 }

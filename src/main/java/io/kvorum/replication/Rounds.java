@@ -1,252 +1,30 @@
 package io.kvorum.replication;
 
-import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.port.Scheduler;
-import io.kvorum.request.AnswerJson;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.HybridClock;
-import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Record;
+import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Sibling;
-import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
-/** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
-final class Rounds {
-    private static final int WAY_BACK_SHARE = 8;
-    /** A key that had a round so lately will probably have another one now. */
-    private static final long BUSY_MILLIS = 100;
-
-    private final RoundCoordination.Shared shared;
-    private final ReplicationSettings settings;
-    private final ReplicationPorts ports;
-    private final LargeReads largeReads;
-    /** Reads that this node coordinates wait here for each other, so that many of them make one look and one call to the key's home. */
-    private final KeyQueues linearizableReads;
-    /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
-    private final KeyQueues reservedReads;
-
-    Rounds(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            RoundPorts rounds,
-            Hints hints,
-            LargeReads largeReads) {
-        HybridClock time =
-                new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
-        this.shared = new RoundCoordination.Shared(settings, ports, rounds, hints, time);
-        this.settings = settings;
-        this.ports = ports;
-        this.largeReads = largeReads;
-        this.linearizableReads = new KeyQueues(ports);
-        this.reservedReads = new KeyQueues(ports);
-    }
-
-    /** @throws KvorumException NEEDS_LWW when a key may have several values */
-    void requirePossible() {
-        if (settings.policy() != ConflictPolicy.LWW) {
-            throw new KvorumException(
-                    FailureCode.NEEDS_LWW,
-                    "Conditional writes and linearizable reads need conflicts=lww, and this cluster keeps siblings; here a write"
-                            + " that sends the \"context\" of a GET keeps what others wrote meanwhile");
-        }
-    }
+/** Takes the requests that a quorum alone cannot decide: conditional writes, linearizable reads, and all of reserved keys. */
+public interface Rounds {
+    /** Throws a {@link KvorumException} with NEEDS_LWW when a key may have several values. */
+    void requirePossible();
 
     /** Writes if the request's conditions hold, on a majority and at least {@code w} replicas. */
-    Future<WriteAnswer> write(WriteRequest request, int w) {
-        String key = request.key();
-        // Dots are minted in turn: a later one of this actor would cover those that still wait.
-        KeyQueues.Work<WriteAnswer> work = decided -> withMemory(key, request.deadlineNanos(), own -> shared.rounds()
-                .mintDot(key)
-                .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own, decided)));
-        return request.isConditional() || request.changesEnd()
-                ? queues().inTurn(key, request.deadlineNanos(), work)
-                : queues().writePlainly(key, request.deadlineNanos(), w, work, later -> replaced(request, later));
-    }
-
-    /** The answer to a write that took effect just before the one that made this state. It gets an ETag that no replica ever holds. */
-    private Future<WriteAnswer> replaced(WriteRequest request, ReadAnswer later) {
-        HybridTimestamp round = later.versioned().maxTimestamp();
-        return shared.rounds().mintDot(request.key()).map(dot -> {
-            Versioned state =
-                    Proposal.of(request, dot).replacedAt(round, ports.clock().wallMillis());
-            return new WriteAnswer(request.key(), state, round, later.evidence());
-        });
-    }
-
-    /**
-     * The same at a replica that borrows the key's turn. Steps of many rounds travel in one call, and a forwarded write takes one of its
-     * own, so this is much cheaper for keys that nobody else writes just now.
-     *
-     * @param home the node at which the key's rounds queue
-     * @return null when nothing was written, and the write is to be forwarded there
-     */
-    Future<WriteAnswer> writeInBorrowedTurn(WriteRequest request, int w, String home) {
-        return inTurn(request.key(), request.deadlineNanos(), own -> {
-            boolean busy = ports.clock().wallMillis() - own.promised().millis() < BUSY_MILLIS;
-            if (busy || w > shared.majority() || !request.holdsFor(AnswerJson.onlyValue(own))) {
-                return Future.succeededFuture();
-            }
-            return shared.rounds().mintDot(request.key()).compose(dot -> {
-                Proposal proposal = Proposal.of(request, dot);
-                return new RoundCoordination(request.key(), proposal, w, request.deadlineNanos(), shared)
-                        .runInTurnOf(home, seen(request))
-                        .map(decided -> decided == null ? null : answer(request, proposal, decided));
-            });
-        });
-    }
-
-    private static HybridTimestamp seen(WriteRequest request) {
-        return request.context() == null
-                ? HybridTimestamp.ZERO
-                : request.context().timestamp();
-    }
+    Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas, int w);
 
     /** Completes a plain write that too few replicas took because the key is reserved. Some may hold it, whatever fails here. */
-    Future<WriteAnswer> finish(WriteRequest request, int w, Sibling sent) {
-        return inTurn(
-                        request.key(),
-                        request.deadlineNanos(),
-                        own -> write(request, w, Proposal.ofSent(request, sent), sent.timestamp(), own, decided -> {}))
-                .recover(failure -> Future.failedFuture(
-                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
-    }
+    Future<WriteAnswer> finish(WriteRequest request, int w, Sibling sent);
 
-    private Future<WriteAnswer> write(
-            WriteRequest request,
-            int w,
-            Proposal proposal,
-            HybridTimestamp above,
-            Versioned own,
-            Consumer<ReadAnswer> whenDecided) {
-        return new RoundCoordination(request.key(), proposal, w, deadlineOf(request), shared)
-                .run(above, !proposal.changes(own.last()))
-                .map(decided -> {
-                    whenDecided.accept(decided);
-                    return answer(request, proposal, decided);
-                });
-    }
-
-    /** @throws KvorumException when the key stays as it was */
-    private static WriteAnswer answer(WriteRequest request, Proposal proposal, ReadAnswer decided) {
-        Versioned state = decided.versioned();
-        if (!proposal.standsIn(state)) {
-            throw request.holdsFor(AnswerJson.onlyValue(state))
-                    ? AnswerJson.notFound(decided, decided.contextOrNull())
-                    : AnswerJson.conditionFailed(decided);
-        }
-        return new WriteAnswer(request.key(), state, state.maxTimestamp(), decided.evidence());
-    }
-
-    /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
-    private long deadlineOf(WriteRequest request) {
-        long wayBack = request.forwarded() ? ports.millisUntil(request.deadlineNanos()) / WAY_BACK_SHARE : 0;
-        return request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(wayBack);
-    }
-
-    /**
-     * Reads linearizably, together with the other reads of the key that wait here.
-     *
-     * @param home yields the node at which the key's rounds queue
-     */
-    Future<ReadAnswer> read(String key, Supplier<String> home, long deadlineNanos) {
-        return linearizableReads.read(key, deadlineNanos, () -> readOnce(key, home.get(), deadlineNanos));
-    }
+    /** Reads linearizably, together with the other reads of the key that wait here. */
+    Future<ReadAnswer> read(String key, long deadlineNanos);
 
     /** The same for a plain read that has met a promise. */
-    Future<ReadAnswer> readReserved(String key, Supplier<String> home, long deadlineNanos) {
-        return reservedReads.read(key, deadlineNanos, () -> readOnce(key, home.get(), deadlineNanos));
-    }
+    Future<ReadAnswer> readReserved(String key, long deadlineNanos);
 
     /** Whether a plain read that is under way has found the key reserved. The next one need not ask R replicas to learn that. */
-    boolean isBeingReadAsReserved(String key) {
-        return reservedReads.isBusy(key);
-    }
-
-    /**
-     * Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
-     * then queues behind it.
-     */
-    private Future<ReadAnswer> readOnce(String key, String home, long deadlineNanos) {
-        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look())
-                .compose(settled -> {
-                    if (settled != null) {
-                        return Future.succeededFuture(settled);
-                    }
-                    if (home.equals(settings.self())) {
-                        return readHere(key, deadlineNanos);
-                    }
-                    long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
-                    return shared.rounds()
-                            .forwardRead(home, key, halfTime)
-                            .recover(failure -> readHere(key, deadlineNanos));
-                });
-    }
-
-    /** Reads linearizably, in turn with the writes that this node coordinates. */
-    Future<ReadAnswer> readHere(String key, long deadlineNanos) {
-        return queues().read(
-                        key,
-                        deadlineNanos,
-                        () -> withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos)
-                                .run(HybridTimestamp.ZERO, true)));
-    }
-
-    /** Has a round write what stands, even if a majority agrees: the others may have promised more. */
-    Future<ReadAnswer> rewrite(String key, long deadlineNanos) {
-        return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, false));
-    }
-
-    private RoundCoordination reading(String key, long deadlineNanos) {
-        return new RoundCoordination(key, Proposal.unchanged(), shared.majority(), deadlineNanos, shared);
-    }
-
-    private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return queues().inTurn(key, deadlineNanos, decided -> withMemory(key, deadlineNanos, work));
-    }
-
-    private KeyQueues queues() {
-        return shared.rounds().queues();
-    }
-
-    /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */
-    private <T> Future<T> withMemory(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return ports.replicas()
-                .look(key, Record.SMALL_BYTES, false, deadlineNanos)
-                .otherwise(Replicas.Look.UNKNOWN)
-                .compose(look -> {
-                    Versioned own = look.record() == null
-                            ? Versioned.empty()
-                            : look.record().versioned();
-                    shared.time().observe(own.latest());
-                    return look.heldBack() == 0
-                            ? work.apply(own)
-                            : memory(look.heldBack(), deadlineNanos)
-                                    .compose(taken -> Coordinator.guarded(() -> work.apply(own))
-                                            .onComplete(ended -> largeReads.leave(taken)));
-                });
-    }
-
-    private Future<Long> memory(long lineBytes, long deadlineNanos) {
-        LargeReads.Turn turn = largeReads.enter(lineBytes);
-        Promise<Long> taken = Promise.promise();
-        Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
-            largeReads.forget(turn);
-            taken.fail(LargeReads.tooLate(lineBytes));
-        });
-        turn.come().onSuccess(bytes -> {
-            alarm.cancel();
-            ports.scheduler().soon(() -> taken.complete(bytes));
-        });
-        return taken.future();
-    }
+    boolean isBeingReadAsReserved(String key);
 }

@@ -1,16 +1,16 @@
 package io.kvorum.fuzz;
 
-import io.kvorum.cluster.Franchise;
 import io.kvorum.cluster.Pledge;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
-import io.kvorum.replication.voters.VoterCodec;
-import io.kvorum.replication.voters.VoterMessages.Consent;
-import io.kvorum.replication.voters.VoterMessages.Motion;
-import io.kvorum.replication.voters.VoterMessages.Pull;
-import io.kvorum.replication.voters.VoterMessages.Report;
+import io.kvorum.cluster.VotingRights;
+import io.kvorum.replication.paxos.voters.VoterCodec;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.MalformedRecordException;
 import java.util.List;
@@ -23,8 +23,8 @@ class VoterFuzzTest {
     private static final Placement PLACEMENT = new Placement(1, 2);
     private static final VoterList ONE = VoterList.parse("a@0123456789abcdef");
     private static final VoterList TWO = VoterList.parse("a@0123456789abcdef,b@fedcba9876543210");
-    private static final Franchise NEWCOMER = new Franchise(TWO.find("b"), VoterLists.NONE, Map.of());
-    private static final Franchise RECEIVER =
+    private static final VotingRights NEWCOMER = new VotingRights(TWO.find("b"), VoterLists.NONE, Map.of());
+    private static final VotingRights RECEIVER =
             NEWCOMER.learn(VoterLists.founded(1, ONE, () -> 5).asSettled().followedBy(TWO), PLACEMENT, () -> 6);
     private static final Pledge PLEDGE = new Pledge(4, 3, ONE);
 
@@ -65,13 +65,13 @@ class VoterFuzzTest {
                                 VoterCodec::encode,
                                 List.of(new Report(RECEIVER, TWO.ids(), 1), new Report(NEWCOMER, List.of(), 0))),
                         Form.of(
-                                VoterCodec::motion,
+                                VoterCodec::request,
                                 VoterCodec::encode,
-                                List.of(new Motion(a, "0.1", 2, TWO), new Motion(a, "0.1", 2, null))),
+                                List.of(new ElectionRequest(a, "0.1", 2, TWO), new ElectionRequest(a, "0.1", 2, null))),
                         Form.of(
-                                VoterCodec::consent,
+                                VoterCodec::reply,
                                 VoterCodec::encode,
-                                List.of(new Consent(true, PLEDGE), new Consent(false, Pledge.NONE))),
+                                List.of(new ElectionReply(true, PLEDGE), new ElectionReply(false, Pledge.NONE))),
                         Form.of(
                                 VoterCodec::pull,
                                 VoterCodec::encode,
@@ -103,9 +103,9 @@ class VoterFuzzTest {
                     "its checksum is that of other bytes");
             line.form().requirePassedOn(bytes(line));
             if (read instanceof Report report) {
-                for (Franchise before : List.of(NEWCOMER, RECEIVER)) {
+                for (VotingRights before : List.of(NEWCOMER, RECEIVER)) {
                     VoterState after = new VoterState(
-                            PLACEMENT, before.learn(report.franchise().lists(), PLACEMENT, () -> 7), PLEDGE);
+                            PLACEMENT, before.learn(report.rights().lists(), PLACEMENT, () -> 7), PLEDGE);
                     Verify.equal(VoterCodec.state(VoterCodec.encode(after)), after);
                 }
             }

@@ -20,7 +20,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;

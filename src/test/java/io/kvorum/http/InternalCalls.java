@@ -13,7 +13,7 @@ import io.kvorum.http.server.BodyLines;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
-import io.kvorum.replication.ReadGate;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

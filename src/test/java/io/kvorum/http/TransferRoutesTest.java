@@ -14,9 +14,9 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.TransferCodec;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.ReadGate;
-import io.kvorum.replication.TransferRequest;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
@@ -82,7 +82,7 @@ class TransferRoutesTest {
 
     @Test
     void a_node_that_does_not_know_yet_whether_it_lost_anything_gives_nothing() {
-        LifeWatch watch = new LifeWatch(
+        IncarnationWatch watch = new IncarnationWatch(
                 "node1", TOPOLOGY, lives, 2, new ForgottenLives(), new SeededEntropy(1), readGate, known -> {});
         assertThat(answer().status()).isEqualTo(503);
         watch.hear("node2", lives.ownText(), null);

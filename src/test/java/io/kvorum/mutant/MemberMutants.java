@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Who belongs to the cluster, and who holds what. */
 final class MemberMutants {
-    private static final String TRANSFER = "replication/RangeTransfer.java";
+    private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
     private static final String COORDINATOR = "node/CoordinatorService.java";
     private static final String RENEWAL = "            ports.renewActor().run();\n";
     private static final String BEHIND = "        transfer.lost();\n        storage.renewActor();\n";
@@ -25,7 +25,8 @@ final class MemberMutants {
                             "founded-above-a-latecomer",
                             "A founder goes on rising although a member has come that speaks less.")
                     .in("cluster/Levels.java", ".reduce(agreed, Math::min)", ".reduce(agreed, Math::max)")
-                    .caughtByTest("replication.LevelWatchTest", "the member must come within two writes to the disk"),
+                    .caughtByTest(
+                            "replication.members.LevelWatchTest", "the member must come within two writes to the disk"),
             Mutant.of("older-member-counts", "The answers of a member count that speaks less than the cluster uses.")
                     .in("peer/PeerHttp.java", "!own.isTooLittle(told)", "true")
                     .caughtByTest(FOUNDING, START_TOGETHER),
@@ -40,11 +41,12 @@ final class MemberMutants {
                             TRANSFER,
                             "            readGate.close(held, hasLost() ? ReadGate.NEVER : settled.epoch());\n",
                             "")
-                    .caughtByTest("replication.RangeTransferTest", "one simulated cluster in some hundred shows it"),
-            Mutant.of("empty-disk-answers-at-once", "A node answers reads before it knows that it lost nothing.")
-                    .in("replication/LifeWatch.java", "        readGate.unconfirmed();\n", "")
                     .caughtByTest(
-                            "replication.LifeWatchTest",
+                            "replication.transfer.RangeTransferTest", "one simulated cluster in some hundred shows it"),
+            Mutant.of("empty-disk-answers-at-once", "A node answers reads before it knows that it lost nothing.")
+                    .in("replication/members/IncarnationWatch.java", "        readGate.unconfirmed();\n", "")
+                    .caughtByTest(
+                            "replication.members.IncarnationWatchTest",
                             "a member's first call tells the node; no simulated read was sooner before seed 616"),
             Mutant.of("lost-ranges-not-received", "A node that learns that it lost data receives nothing anew.")
                     .in(COORDINATOR, BEHIND, "        storage.renewActor();\n")
@@ -60,33 +62,33 @@ final class MemberMutants {
                             "A node writes keys that it once removed as the actor of before.")
                     .in(TRANSFER, RENEWAL, "")
                     .caughtByTest(
-                            "replication.RangeTransferTest",
+                            "replication.transfer.RangeTransferTest",
                             "a write must come between the loss of a replica and its keys, without a context"),
             Mutant.of("actor-kept-on-one-witness", "A node keeps its actor once one member finds nothing wrong.")
                     .in(
-                            "replication/LifeWatch.java",
+                            "replication/members/IncarnationWatch.java",
                             ".allMatch(id -> id.equals(self) || (witnesses.contains(id) && informed.contains(id)))",
                             ".anyMatch(id -> id.equals(self) ? topology.members().size() == 1 : witnesses.contains(id))")
                     .caughtByTest(
-                            "replication.LifeWatchTest",
+                            "replication.members.IncarnationWatchTest",
                             "no simulated node on old files met only one that was away before seed 400"),
             Mutant.of("passed-over-range-counts-as-held", "A node that never received a range says that it holds it.")
-                    .in("replication/ReadGate.java", "now.passedOver.contains(epoch)", "false")
+                    .in("replication/transfer/ReadGate.java", "now.passedOver.contains(epoch)", "false")
                     .caughtByTest(
-                            "replication.RangeTransferTest",
+                            "replication.transfer.RangeTransferTest",
                             "no simulated read missed what was so lost before seed 9004867"),
             Mutant.of("leaver-that-lost-all-counts-as-whole", "A node let go with a new disk says that it holds all.")
                     .in(
-                            "replication/PassedOver.java",
+                            "replication/transfer/SkippedEpochs.java",
                             "settled.isMember(self) ? settled.epoch() + 1 : 0",
                             "current.epoch()")
                     .caughtByTest(
-                            "replication.RangeTransferTest",
+                            "replication.transfer.RangeTransferTest",
                             "a disk must be lost, its node let go, and the other replica away; the first seed that broke"
                                     + " a promise so was 14000965"),
             Mutant.of("received-range-not-stored", "A page of a range is counted and dropped.")
                     .in(
-                            "replication/TransferRun.java",
+                            "replication/transfer/TransferRun.java",
                             ": ports.merge().apply(page.records()).map(page))",
                             ": Future.succeededFuture(page))")
                     .caughtBySeed(48, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
@@ -108,17 +110,17 @@ final class MemberMutants {
                             "lack-of-a-source-ignored",
                             "A source that lost its data, or still receives them, counts as one that gave all.")
                     .in(
-                            "replication/TransferRun.java",
+                            "replication/transfer/TransferRun.java",
                             "} else if (page.state() == TransferPage.State.RECEIVING) {",
                             "} else if (false) {")
                     .caughtByTest(
-                            "replication.RangeTransferTest",
+                            "replication.transfer.RangeTransferTest",
                             "three nodes must meet, one new, one with a new disk, one away; the first seed that broke a"
                                     + " promise so was 8003051"),
             Mutant.of("transfer-content-with-one-source", "One source is enough to hold a range.")
                     .in(TRANSFER, "Math.max(1, sources.size() - mayMiss)", "1")
                     .caughtByTest(
-                            "replication.RangeTransferTest",
+                            "replication.transfer.RangeTransferTest",
                             "the others give the rest within milliseconds; no simulated read was sooner before seed 473"));
 
     private MemberMutants() {}

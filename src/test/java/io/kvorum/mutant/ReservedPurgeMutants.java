@@ -7,7 +7,7 @@ final class ReservedPurgeMutants {
     private static final String ENGINE = "storage/StorageEngine.java";
     private static final String PURGE = "replication/repair/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/repair/ReservedRecords.java";
-    private static final String PROPOSAL = "replication/Proposal.java";
+    private static final String PROPOSAL = "replication/paxos/Proposal.java";
     private static final String SCHEDULES = "sim.ReservedPurgeSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -86,7 +86,10 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "departed-node-keeps-reserved-keys",
                             "A node that has left keeps its reserved keys, and comes back with them.")
-                    .in("replication/voters/VoterWatch.java", "now.lists().releases(host.id(), next.lists())", "false")
+                    .in(
+                            "replication/paxos/voters/VoterWatch.java",
+                            "now.lists().releases(host.id(), next.lists())",
+                            "false")
                     .caughtByTest(
                             SCHEDULES + "node_that_left_and_comes_back_with_its_files_brings_no_purged_key_back",
                             "the node must stay away for minutes"));

@@ -6,12 +6,12 @@ import java.util.List;
 final class RoundMutants {
     private static final String ACCEPTOR = "version/Acceptor.java";
     private static final String TALLY = "quorum/VoteTally.java";
-    private static final String PROPOSAL = "replication/Proposal.java";
-    private static final String COORDINATION = "replication/RoundCoordination.java";
+    private static final String PROPOSAL = "replication/paxos/Proposal.java";
+    private static final String COORDINATION = "replication/paxos/RoundCoordination.java";
     private static final String RETENTION = "replication/Retention.java";
     private static final String PURGE = "replication/repair/TombstonePurge.java";
-    private static final String QUEUES = "replication/KeyQueues.java";
-    private static final String SHARED = "replication.SharedRoundsTest";
+    private static final String QUEUES = "replication/paxos/KeyQueues.java";
+    private static final String SHARED = "replication.paxos.SharedRoundsTest";
     private static final String SCHEDULES = "sim.RoundSchedulesTest";
 
     static final List<Mutant> ALL = List.of(

@@ -4,8 +4,8 @@ import java.util.List;
 
 /** Who votes in rounds while the members change. */
 final class VoterMutants {
-    private static final String CENSUS = "replication/voters/Census.java";
-    private static final String GATE = "replication/voters/VoteGate.java";
+    private static final String CENSUS = "replication/paxos/voters/StatusTally.java";
+    private static final String GATE = "replication/paxos/voters/VoteGate.java";
     private static final String SCHEDULES = "sim.MemberSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
@@ -18,7 +18,7 @@ final class VoterMutants {
             Mutant.of("source-still-votes", "A new replica counts a source that still goes by the former voter list.")
                     .in(CENSUS, "id.equals(theirs.id(number))", "true")
                     .caughtByTest(
-                            "replication.voters.CensusTest",
+                            "replication.paxos.voters.StatusTallyTest",
                             "a source learns the list when it is asked, unless its disk is full"),
             Mutant.of("key-received-without-promise", "A new replica receives a reserved key without its promise.")
                     .in(
@@ -32,7 +32,7 @@ final class VoterMutants {
                             "vote-kept-that-never-was",
                             "A replica that still receives a key has a vote on it by the next voter list.")
                     .in(
-                            "cluster/Franchise.java",
+                            "cluster/VotingRights.java",
                             "kept.votes(number, placement)",
                             "lists.get(number).rangesOf(voter, placement)")
                     .caughtByTest(SCHEDULES, "a second change must come before the keys of the first"),
@@ -46,7 +46,7 @@ final class VoterMutants {
                             ": Math.min(sources(number).size(), VoterList.majorityOf(n))")
                     .caughtByTest(SCHEDULES, "the cluster must shrink to one member"),
             Mutant.of("empty-disk-is-the-same-voter", "A node on an empty disk has the vote of the one before.")
-                    .in("cluster/Franchise.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
+                    .in("cluster/VotingRights.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
             Mutant.of("old-disk-is-the-same-voter", "A node that learns that it lost data keeps its vote.")
                     .in("node/CoordinatorService.java", "voters().lost();", "")
@@ -64,8 +64,8 @@ final class VoterMutants {
             Mutant.of(
                             "accepted-list-overlooked",
                             "A proposer goes on with its own voter list although another was accepted.")
-                    .in("replication/voters/Election.java", "pledge.accepted() != null", "false")
-                    .caughtByTest("replication.voters.ElectionTest", "proposers seldom have different wishes"));
+                    .in("replication/paxos/voters/Election.java", "pledge.accepted() != null", "false")
+                    .caughtByTest("replication.paxos.voters.ElectionTest", "proposers seldom have different wishes"));
 
     private VoterMutants() {}
 }

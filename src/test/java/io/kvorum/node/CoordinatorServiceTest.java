@@ -16,7 +16,7 @@ import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;
-import io.kvorum.replication.TransferPage;
+import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.SeededEntropy;

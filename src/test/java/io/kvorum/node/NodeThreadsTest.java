@@ -12,16 +12,16 @@ import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.Membership;
-import io.kvorum.replication.ReadGate;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.RecordWalk;
 import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualReplicas;
@@ -104,7 +104,7 @@ class NodeThreadsTest {
             SeededEntropy entropy = new SeededEntropy(1);
             ReadGate readGate = new ReadGate("node0", 1);
             membership = new Membership(initial, 1, topology -> Future.succeededFuture());
-            LifeWatch lifeWatch = new LifeWatch(
+            IncarnationWatch lifeWatch = new IncarnationWatch(
                     "node0", initial, Lives.of(Life.first(entropy)), 1, new NoStore(), entropy, readGate, life -> {});
             peers = new Peers(
                     call -> Promise.<Wire.Reply>promise().future(),
@@ -168,7 +168,7 @@ class NodeThreadsTest {
     }
 
     /** Keeps no lives. */
-    private static final class NoStore implements LifeWatch.Store {
+    private static final class NoStore implements IncarnationWatch.Store {
         @Override
         public Future<Void> save(Lives changed) {
             return Future.succeededFuture();

@@ -10,11 +10,11 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.Membership;
-import io.kvorum.replication.ReadGate;
-import io.kvorum.replication.TransferPage;
-import io.kvorum.replication.TransferRequest;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ForgottenLives;
@@ -88,7 +88,7 @@ class PeersTest {
 
     private Peers peers() {
         Lives lives = Lives.of(Life.first(entropy));
-        LifeWatch watch = new LifeWatch(
+        IncarnationWatch watch = new IncarnationWatch(
                 SELF.id(), own, lives, 2, new ForgottenLives(), entropy, new ReadGate(SELF.id(), 3), known -> {});
         PeerSettings settings =
                 new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000);

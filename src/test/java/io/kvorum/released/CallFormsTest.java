@@ -25,15 +25,15 @@ import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.replication.LifeWatch;
-import io.kvorum.replication.Membership;
-import io.kvorum.replication.ReadGate;
 import io.kvorum.replication.Replicas.Held;
-import io.kvorum.replication.TransferPage;
-import io.kvorum.replication.TransferPage.State;
-import io.kvorum.replication.TransferRequest;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.PurgeRequest.Tombstone;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.replication.transfer.TransferPage.State;
+import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
@@ -86,7 +86,7 @@ class CallFormsTest {
         Topology members = Topology.initial(List.of(new Member("node1", "kv1:1"), new Member("node2", "kv2:2")));
         Lives lives = Lives.of(new Life(1, 1, "77aa02c1b3d4e5f6")).heard("node2", new Life(2, 9, "a6b1c2d3e4f50617"));
         Entropy entropy = () -> 0x5f0c2a9be1d34c77L;
-        LifeWatch watch = new LifeWatch(
+        IncarnationWatch watch = new IncarnationWatch(
                 "node1", members, lives, 2, new ForgottenLives(), entropy, new ReadGate("node1", 3), known -> {});
         Peers peers = new Peers(
                 call -> {

@@ -22,7 +22,7 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /** One coordinator, {@code node1} unless said otherwise, whose replicas and time are played by the test. */
-final class CoordinatorFixture {
+public final class CoordinatorFixture {
     static final long PEER_TIMEOUT = 1_000;
     static final long DEADLINE = 2_000;
     /** Room for one large read. */
@@ -49,7 +49,8 @@ final class CoordinatorFixture {
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), events);
         this.redelivery =
                 new Redelivery(settings, ports, members::contains, new Backoff(100, 800, () -> 0), node -> {});
-        this.coordinator = new Coordinator(settings, ports, () -> ring, redelivery, new NoRounds());
+        this.coordinator = new Coordinator(
+                settings, ports, () -> ring, redelivery, new NoRounds(), new LargeReads(settings.readBytes()));
     }
 
     /** Three members and a key that node1, node2, node3 hold, in this order. */
@@ -102,7 +103,7 @@ final class CoordinatorFixture {
     }
 
     /** The code that the request failed with; an AssertionError when it did not, or not yet. */
-    static FailureCode failure(Future<?> request) {
+    public static FailureCode failure(Future<?> request) {
         return exception(request).code();
     }
 

@@ -40,7 +40,8 @@ class ListCoordinationTest {
             new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
             () -> ring,
             null,
-            new NoRounds());
+            new NoRounds(),
+            new LargeReads(() -> Long.MAX_VALUE));
 
     private Record put(String key, String text) {
         Record record = Versions.first(key, "node1@1", 1_000, text);

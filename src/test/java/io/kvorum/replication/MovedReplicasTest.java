@@ -57,7 +57,8 @@ class MovedReplicasTest {
                 Retention.FOR_EVER);
         redelivery =
                 new Redelivery(settings, ports, after.nodes()::contains, new Backoff(100, 800, () -> 0), node -> {});
-        return new Coordinator(settings, ports, () -> ring, redelivery, new NoRounds());
+        return new Coordinator(
+                settings, ports, () -> ring, redelivery, new NoRounds(), new LargeReads(settings.readBytes()));
     }
 
     private Future<WriteAnswer> write() {

@@ -256,7 +256,8 @@ class WriteCoordinationTest {
                     throw new IllegalStateException("no ring");
                 },
                 node.redelivery,
-                new NoRounds());
+                new NoRounds(),
+                new LargeReads(() -> Long.MAX_VALUE));
 
         assertThat(broken.write(node.request(null, DEADLINE, false)).cause()).hasMessage("no ring");
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");

@@ -14,7 +14,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.RepairMode;
-import io.kvorum.replication.voters.VoterCodec;
+import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.request.ETags;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;

@@ -3,7 +3,7 @@ package io.kvorum.sim;
 import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.ReplicationListener;
-import io.kvorum.replication.TransferListener;
+import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.testing.Coverage;
 import java.util.List;

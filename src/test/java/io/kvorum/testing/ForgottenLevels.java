@@ -3,7 +3,7 @@ package io.kvorum.testing;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.replication.LevelWatch;
+import io.kvorum.replication.members.LevelWatch;
 import io.vertx.core.Future;
 
 /** Keeps no levels and shows them to nobody, for tests that ask for none. */

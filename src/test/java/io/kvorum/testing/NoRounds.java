@@ -1,49 +1,43 @@
 package io.kvorum.testing;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.replication.KeyQueues;
-import io.kvorum.replication.RoundPorts;
-import io.kvorum.replication.Voters;
+import io.kvorum.replication.Rounds;
 import io.kvorum.request.ReadAnswer;
-import io.kvorum.version.Dot;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.PreferenceList;
+import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
 /** For coordinators of plain requests: a round fails the test. */
-public final class NoRounds implements RoundPorts {
+public final class NoRounds implements Rounds {
     @Override
-    public Voters.Electorate electorate(String key) {
+    public void requirePossible() {
         throw unexpected();
     }
 
     @Override
-    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
+    public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas, int w) {
         throw unexpected();
     }
 
     @Override
-    public Future<Dot> mintDot(String key) {
+    public Future<WriteAnswer> finish(WriteRequest request, int w, Sibling sent) {
         throw unexpected();
     }
 
     @Override
-    public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
+    public Future<ReadAnswer> read(String key, long deadlineNanos) {
         throw unexpected();
     }
 
     @Override
-    public KeyQueues queues() {
+    public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
         throw unexpected();
     }
 
     @Override
-    public boolean purgesReservedKeys() {
-        throw unexpected();
-    }
-
-    @Override
-    public long pauseMillis(int failedRounds) {
-        throw unexpected();
+    public boolean isBeingReadAsReserved(String key) {
+        return false;
     }
 
     private static AssertionError unexpected() {

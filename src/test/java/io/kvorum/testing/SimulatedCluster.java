@@ -5,6 +5,7 @@ import io.kvorum.port.Entropy;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -86,7 +87,8 @@ public final class SimulatedCluster {
                 new ReplicationPorts(new PartitionedReplicas(member, this), time.clock(), time.scheduler(), events);
         Backoff backoff = new Backoff(200, 5_000, entropy);
         node.redelivery = new Redelivery(settings, ports, id -> node.starts == start, backoff, dropped -> {});
-        node.coordinator = new Coordinator(settings, ports, () -> ring, node.redelivery, new NoRounds());
+        node.coordinator = new Coordinator(
+                settings, ports, () -> ring, node.redelivery, new NoRounds(), new LargeReads(settings.readBytes()));
     }
 
     public VirtualTime time() {

@@ -2,9 +2,9 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.TopologyListener;
 import io.kvorum.ring.Ring;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * @see <a href="https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf">Dynamo, 4.7</a>, where trees of
  *     hashes tell what differs; here they have one level, the {@link io.kvorum.ring.Sections}
  */
-public final class AntiEntropy implements Membership.Listener {
+public final class AntiEntropy implements TopologyListener {
     /** Long enough for what was kept to be delivered first, which is cheaper. */
     static final long CHECK_MILLIS = 10_000;
 

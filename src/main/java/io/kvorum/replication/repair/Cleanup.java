@@ -2,12 +2,12 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.Membership;
 import io.kvorum.replication.ReadRepair;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.TopologyListener;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.Record;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  *
  * <p>Used on the coordinator's loop.
  */
-public final class Cleanup implements Membership.Listener {
+public final class Cleanup implements TopologyListener {
     /** Long enough for a new replica to have begun to receive its keys. */
     static final long FIRST_MILLIS = 10_000;
 

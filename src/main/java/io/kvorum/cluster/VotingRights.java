@@ -1,0 +1,86 @@
+package io.kvorum.cluster;
+
+import io.kvorum.port.Entropy;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Placement;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * On which keys one node has a vote, by each voter list that it keeps. A replica keeps its vote on a key from one list to the next.
+ * Any other replica has to receive the key first.
+ *
+ * <p>A node votes only by the list in force. Its vote by an earlier one says that others may receive the key from it.
+ *
+ * @param lacking by the number of a list, the keys that the node has yet to receive; no entry where there are none
+ */
+public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> lacking) {
+    public VotingRights {
+        SortedMap<Long, KeyRanges> some = new TreeMap<>(lacking);
+        some.values().removeIf(KeyRanges::isEmpty);
+        lacking = Collections.unmodifiableSortedMap(some);
+    }
+
+    /** A new voter, whom none of the lists names. */
+    public static VotingRights fresh(String node, VoterLists lists, Entropy entropy) {
+        return new VotingRights(new Voter(node, Voter.freshMark(entropy)), lists, Map.of());
+    }
+
+    /** The keys that the node has yet to receive by the list of this number. */
+    public KeyRanges lacks(long number) {
+        return lacking.getOrDefault(number, KeyRanges.NONE);
+    }
+
+    /** The keys on which the node has or had a vote by the list of this number. */
+    public KeyRanges votes(long number, Placement placement) {
+        return lists.get(number).rangesOf(voter, placement).minus(lacks(number));
+    }
+
+    /** Whether the node is a voter of the list of this number among these, and has received all its keys. */
+    public boolean isWhole(VoterLists among, long number) {
+        return among.get(number).has(voter)
+                && lists.isInLineWith(among)
+                && lists.last() >= number
+                && lacks(number).isEmpty();
+    }
+
+    /** The same after the node has heard of other lists. */
+    public VotingRights learn(VoterLists heard, Placement placement, Entropy entropy) {
+        VoterLists merged = lists.merge(heard);
+        if (merged.equals(lists)) {
+            return this;
+        }
+        long settled = merged.settled();
+        if (settled > 0 && merged.get(settled).has(voter) && !isWhole(merged, settled)) {
+            // This voter once said that it had more, so these files are an old copy.
+            return fresh(voter.id(), merged, entropy);
+        }
+        long known = lists.isInLineWith(merged) ? lists.last() : 0;
+        Map<Long, KeyRanges> due = new TreeMap<>();
+        for (long number = settled + 1; number <= merged.last(); number++) {
+            due.put(number, number <= known ? lacks(number) : merged.get(number).rangesOf(voter, placement));
+        }
+        return new VotingRights(voter, merged, due).withVotesKept(placement);
+    }
+
+    /** The same after the node has received these keys by the list of this number. */
+    public VotingRights received(long number, KeyRanges keys, Placement placement) {
+        return having(number, keys).withVotesKept(placement);
+    }
+
+    private VotingRights withVotesKept(Placement placement) {
+        VotingRights kept = this;
+        for (long number = lists.first(); number < lists.last(); number++) {
+            kept = kept.having(number + 1, kept.votes(number, placement));
+        }
+        return kept;
+    }
+
+    private VotingRights having(long number, KeyRanges keys) {
+        Map<Long, KeyRanges> left = new TreeMap<>(lacking);
+        left.put(number, lacks(number).minus(keys));
+        return new VotingRights(voter, lists, left);
+    }
+}

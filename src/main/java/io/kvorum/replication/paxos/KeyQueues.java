@@ -1,0 +1,226 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.request.ReadAnswer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Lets the requests of one key take turns, because rounds that cross refuse each other. Requests that wait can share a round:
+ *
+ * <ul>
+ *   <li>A read takes the result of any round that began after the read came.
+ *   <li>Of plain writes that wait in a row, only the last one runs. The others count as written just before it and replaced at once.
+ * </ul>
+ *
+ * <p>A request that shares a round leaves no trace on any replica. So when that round fails, the request keeps its place and its
+ * outcome is still definite. Used on the coordinator's loop.
+ */
+public final class KeyQueues {
+    private final ReplicationPorts ports;
+    /** Who waits, for each key of which a request has its turn. */
+    private final Map<String, Waiters> waiting = new HashMap<>();
+
+    /** The keys whose turn another node has, and what ends that if its round never writes. */
+    private final Map<String, Scheduler.Cancellable> lent = new HashMap<>();
+
+    /** What a request does in its own turn. */
+    @FunctionalInterface
+    interface Work<T> {
+        /** Runs the request, and tells {@code decided} the key's state once a majority holds it. The requests that share the round get that. */
+        Future<T> run(Consumer<ReadAnswer> decided);
+    }
+
+    /** Which other requests' rounds can answer a request. */
+    private sealed interface Sharing {}
+
+    private record Alone() implements Sharing {}
+
+    private record Read() implements Sharing {}
+
+    /** @param w only a write that reaches as many replicas may stand in for this one */
+    private record PlainWrite(int w) implements Sharing {}
+
+    /** How the wait of a request ends. */
+    private sealed interface Turn {}
+
+    /** @param sharers the requests that its round answers too */
+    private record Own(List<Waiter> sharers) implements Turn {}
+
+    private record Shared(ReadAnswer decided) implements Turn {}
+
+    private static final class Waiter {
+        private final Sharing sharing;
+        private final Promise<Turn> turn = Promise.promise();
+
+        Waiter(Sharing sharing) {
+            this.sharing = sharing;
+        }
+    }
+
+    /** The requests that wait for one key, oldest first. */
+    private static final class Waiters {
+        private final Set<Waiter> all = new LinkedHashSet<>();
+        /** Those of them that read, so that a turn need not search a long queue of writes. */
+        private final Set<Waiter> reads = new LinkedHashSet<>();
+
+        void add(Waiter waiter) {
+            all.add(waiter);
+            if (waiter.sharing instanceof Read) {
+                reads.add(waiter);
+            }
+        }
+
+        /** Says whether it was still waiting. */
+        boolean remove(Waiter waiter) {
+            reads.remove(waiter);
+            return all.remove(waiter);
+        }
+
+        /** Gives the turn to the oldest request, or to the last of the plain writes that begin with it. */
+        void giveTurn() {
+            Iterator<Waiter> queue = all.iterator();
+            Waiter runs = queue.next();
+            List<Waiter> sharers = new ArrayList<>();
+            while (runs.sharing instanceof PlainWrite && queue.hasNext()) {
+                Waiter next = queue.next();
+                if (next.sharing.equals(runs.sharing)) {
+                    sharers.add(runs);
+                    runs = next;
+                } else if (!(next.sharing instanceof Read)) {
+                    break;
+                }
+            }
+            remove(runs);
+            sharers.addAll(reads);
+            runs.turn.complete(new Own(sharers));
+        }
+    }
+
+    public KeyQueues(ReplicationPorts ports) {
+        this.ports = ports;
+    }
+
+    /** Does the work when the key's earlier requests have ended; fails with OVERLOADED when that leaves too little time. */
+    <T> Future<T> inTurn(String key, long deadlineNanos, Work<T> work) {
+        return turn(key, deadlineNanos, new Alone()).compose(turn -> run(key, (Own) turn, work));
+    }
+
+    /** The same for a read, which another request's round may answer. */
+    Future<ReadAnswer> read(String key, long deadlineNanos, Supplier<Future<ReadAnswer>> read) {
+        return inTurnOrShared(
+                key,
+                deadlineNanos,
+                new Read(),
+                decided -> read.get().onSuccess(decided::accept),
+                Future::succeededFuture);
+    }
+
+    /**
+     * The same for a write without a condition, which a later one may replace before it runs.
+     *
+     * @param replaced answers it then, given the state that the later write made
+     */
+    <T> Future<T> writePlainly(
+            String key, long deadlineNanos, int w, Work<T> work, Function<ReadAnswer, Future<T>> replaced) {
+        return inTurnOrShared(key, deadlineNanos, new PlainWrite(w), work, replaced);
+    }
+
+    /** Whether some request has the key's turn. */
+    boolean isBusy(String key) {
+        return waiting.containsKey(key);
+    }
+
+    private <T> Future<T> inTurnOrShared(
+            String key, long deadlineNanos, Sharing sharing, Work<T> work, Function<ReadAnswer, Future<T>> shared) {
+        return turn(key, deadlineNanos, sharing)
+                .compose(turn ->
+                        turn instanceof Own own ? run(key, own, work) : shared.apply(((Shared) turn).decided()));
+    }
+
+    private <T> Future<T> run(String key, Own turn, Work<T> work) {
+        return Coordinator.guarded(() -> work.run(decided -> share(key, turn.sharers(), decided)))
+                .onComplete(ended -> leave(key));
+    }
+
+    private void share(String key, List<Waiter> sharers, ReadAnswer decided) {
+        // A write may bring a value that has expired already. Only a further round may tell a reader that it is gone.
+        boolean readable = sharers.isEmpty()
+                || decided.versioned().values().stream()
+                        .noneMatch(value -> value.isOver(ports.clock().wallMillis()));
+        Waiters waiters = waiting.get(key);
+        for (Waiter sharer : sharers) {
+            if ((readable || !(sharer.sharing instanceof Read)) && waiters.remove(sharer)) {
+                sharer.turn.complete(new Shared(decided));
+            }
+        }
+    }
+
+    /** Gives another node the key's turn for so long at the most, unless somebody has it; says whether it did. */
+    boolean lend(String key, long millis) {
+        boolean free = waiting.putIfAbsent(key, new Waiters()) == null;
+        if (free) {
+            lent.put(key, ports.scheduler().after(millis, () -> takeBack(key)));
+        }
+        return free;
+    }
+
+    /** Ends the turn that another node has, if one has. */
+    void takeBack(String key) {
+        Scheduler.Cancellable end = lent.remove(key);
+        if (end != null) {
+            end.cancel();
+            leave(key);
+        }
+    }
+
+    private Future<Turn> turn(String key, long deadlineNanos, Sharing sharing) {
+        Waiters waiters = waiting.get(key);
+        if (waiters == null) {
+            waiting.put(key, new Waiters());
+            return Future.succeededFuture(new Own(List.of()));
+        }
+        Waiter waiter = new Waiter(sharing);
+        waiters.add(waiter);
+        // In a long queue every round would begin at its last moment, and end with an unknown outcome.
+        Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos) * 3 / 4, () -> {
+            waiters.remove(waiter);
+            waiter.turn.tryFail(new KvorumException(
+                    FailureCode.OVERLOADED,
+                    "Earlier requests of this key took too long, and they go one at a time; try again later"));
+        });
+        return waiter.turn.future().onSuccess(come -> alarm.cancel());
+    }
+
+    private void leave(String key) {
+        if (waiting.get(key).all.isEmpty()) {
+            waiting.remove(key);
+        } else {
+            // Thousands may wait and each fail at once, which no stack would hold.
+            ports.scheduler().soon(() -> next(key));
+        }
+    }
+
+    private void next(String key) {
+        Waiters waiters = waiting.get(key);
+        if (waiters.all.isEmpty()) {
+            waiting.remove(key);
+        } else {
+            waiters.giveTurn();
+        }
+    }
+}

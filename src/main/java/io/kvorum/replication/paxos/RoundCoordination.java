@@ -1,0 +1,278 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Verdict;
+import io.kvorum.quorum.Vote;
+import io.kvorum.quorum.VoteTally;
+import io.kvorum.replication.Hints;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.paxos.voters.Voters;
+import io.kvorum.request.Evidence;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.HybridClock;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import io.kvorum.version.ReservedKeys;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * One request that goes by rounds. A majority of the key's replicas promises a timestamp and tells what it holds. Then the round
+ * writes with that timestamp, if only what it found. A round that fails is followed by another one, until the deadline.
+ */
+final class RoundCoordination {
+    private final String key;
+    private final Proposal proposal;
+    private final int w;
+    private final long deadlineNanos;
+    private final Shared shared;
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Promise<ReadAnswer> answer = Promise.promise();
+
+    private Voters.Electorate electorate;
+    private HybridTimestamp floor = HybridTimestamp.ZERO;
+    /** Of the step whose votes count; null between steps. */
+    private VoteTally tally;
+    /** The node whose turn the first round borrows, until it has promised; else null. */
+    private String lender;
+
+    private int failedRounds;
+    private String obstacle = "too few replicas answered in time";
+
+    /** What all rounds of one coordinator have in common. */
+    record Shared(
+            ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, HybridClock time) {
+        int majority() {
+            return QuorumLevel.QUORUM.resolve(settings.spec().n());
+        }
+    }
+
+    /** @param w replicas that must hold a change, if that is more than a majority */
+    RoundCoordination(String key, Proposal proposal, int w, long deadlineNanos, Shared shared) {
+        this.key = key;
+        this.proposal = proposal;
+        this.w = Math.max(w, shared.majority());
+        this.deadlineNanos = deadlineNanos;
+        this.shared = shared;
+        this.settings = shared.settings();
+        this.ports = shared.ports();
+    }
+
+    /** Yields the state on which a majority has settled; null when it takes a round to know. */
+    Future<ReadAnswer> look() {
+        return start(() -> look(() -> answer.tryComplete(null)));
+    }
+
+    /**
+     * Yields the state that a majority holds in the end, with the proposal or without.
+     *
+     * @param above what the first round's timestamp exceeds
+     * @param looksFirst whether the key will probably stay as it is, which a look shows without a round
+     */
+    Future<ReadAnswer> run(HybridTimestamp above, boolean looksFirst) {
+        floor = above;
+        return start(looksFirst ? () -> look(() -> attempt(this::reserve)) : this::reserve);
+    }
+
+    /** As {@link #run}, if the first round gets the key's turn from that node; else it yields null, and has written nothing. */
+    Future<ReadAnswer> runInTurnOf(String home, HybridTimestamp above) {
+        lender = home;
+        return run(above, false);
+    }
+
+    private Future<ReadAnswer> start(Runnable first) {
+        Scheduler.Cancellable deadline =
+                ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> giveUp(unavailable()));
+        guarded(() -> attempt(first));
+        return answer.future().onComplete(ended -> deadline.cancel());
+    }
+
+    private void attempt(Runnable step) {
+        // After a pause of the process, the timer of the retry comes before that of the deadline.
+        if (failedRounds > 0 && ports.isOver(deadlineNanos)) {
+            giveUp(unavailable());
+            return;
+        }
+        try {
+            electorate = shared.rounds().electorate(key);
+        } catch (KvorumException none) {
+            obstacle = none.getMessage();
+            again(step);
+            return;
+        }
+        List<String> up = new ArrayList<>(electorate.nodes());
+        up.removeIf(node -> !ports.replicas().admits(node));
+        if (up.size() < w) {
+            obstacle = w + " of the replicas " + electorate.nodes() + " are needed, and only " + up + " can be reached";
+            giveUp(unavailable());
+        } else {
+            step.run();
+        }
+    }
+
+    private void look(Runnable unsettled) {
+        ask(Step.look(electorate.list(), key), shared.majority(), () -> look(unsettled), votes -> {
+            if (votes.isSettled()
+                    && outlastsChanges(votes.merged())
+                    && !proposal.changes(votes.merged().last())) {
+                end(votes.merged(), votes);
+            } else {
+                shared.time().observe(votes.merged().latest());
+                unsettled.run();
+            }
+        });
+    }
+
+    /** A new replica is sure to receive a record without a promise only if W replicas hold it, which may be more than were asked. */
+    private boolean outlastsChanges(Versioned held) {
+        return held.isReserved() || held.isEmpty() || settings.spec().w() <= shared.majority();
+    }
+
+    private void reserve() {
+        HybridTimestamp round = shared.time().tick(floor);
+        ask(
+                Step.reserve(electorate.list(), key, round),
+                shared.majority(),
+                this::reserve,
+                votes -> write(next(votes, round)));
+    }
+
+    private Versioned next(VoteTally votes, HybridTimestamp round) {
+        Versioned found = votes.merged();
+        Versioned next = proposal.next(found, round, votes.nowMillis(), votes.promiseFloorMillis());
+        return shared.rounds().purgesReservedKeys()
+                ? ReservedKeys.withPlainUntil(next, proposal.plainUntilMillis(found))
+                : next;
+    }
+
+    private void write(Versioned next) {
+        lender = null;
+        int required = proposal.standsIn(next) ? w : shared.majority();
+        ask(Step.write(electorate.list(), Record.of(key, next)), required, this::reserve, votes -> {
+            ports.listener().roundEnded(true);
+            end(next, votes);
+        });
+    }
+
+    private void ask(Step step, int required, Runnable retry, Consumer<VoteTally> met) {
+        List<String> asked = lender == null ? electorate.nodes() : leastMajority();
+        VoteTally votes = new VoteTally(
+                asked,
+                required,
+                ports.clock().wallMillis(),
+                settings.retention().maxSkewMillis());
+        tally = votes;
+        long until = ports.nanosIn(settings.peerTimeoutMillis());
+        for (String node : asked) {
+            shared.rounds()
+                    .vote(node, node.equals(lender) ? step.borrowingTurn() : step, until)
+                    .onComplete((said, failure) -> {
+                        Vote vote = failure == null ? said : Vote.failed(failure);
+                        note(node, step, vote);
+                        if (tally == votes) {
+                            guarded(() -> {
+                                votes.count(node, vote);
+                                judge(step, votes, retry, met);
+                            });
+                        }
+                    });
+        }
+    }
+
+    /** The lender, this node, and as few others as will do: their promises would disturb a round that has the turn. */
+    private List<String> leastMajority() {
+        List<String> nodes = new ArrayList<>(electorate.nodes());
+        nodes.sort(Comparator.comparing((String node) -> !node.equals(lender))
+                .thenComparing(node -> !node.equals(settings.self()))
+                .thenComparing(node -> !ports.replicas().admits(node)));
+        return nodes.subList(0, shared.majority());
+    }
+
+    /** What matters of a vote even when it comes too late to count. */
+    private void note(String node, Step step, Vote vote) {
+        if (vote.later() != null) {
+            obstacle = node + " knows of a later round or write, at " + vote.later();
+            shared.time().observe(vote.later());
+        } else if (vote.failure() != null) {
+            obstacle = node + " said: " + vote.failure().getMessage();
+            if (step.record() != null && ReplicaFailures.isForLater(vote.failure()) && !isAlone()) {
+                shared.hints().add(node, step.record());
+            }
+        }
+    }
+
+    private void judge(Step step, VoteTally votes, Runnable retry, Consumer<VoteTally> met) {
+        // A silent replica could still make a majority, but a new timestamp costs less than the wait for it.
+        boolean hopeless = votes.verdict() == Verdict.IMPOSSIBLE || (step.promise() != null && votes.isOvertaken());
+        if (votes.verdict() == Verdict.MET) {
+            tally = null;
+            met.accept(votes);
+        } else if (hopeless) {
+            tally = null;
+            if (!step.isLook()) {
+                ports.listener().roundEnded(false);
+            }
+            floor = floor.max(votes.floor());
+            afterFailure(votes.decisiveFailure(ReplicaFailures::isFull), retry);
+        }
+    }
+
+    private void afterFailure(KvorumException fullOrNull, Runnable retry) {
+        if (lender != null) {
+            answer.tryComplete(null);
+        } else if (fullOrNull == null) {
+            again(retry);
+        } else if (isAlone() && failedRounds == 0) {
+            // No network is in between that could have delivered the write a second time.
+            answer.tryFail(fullOrNull);
+        } else {
+            giveUp(fullOrNull);
+        }
+    }
+
+    private boolean isAlone() {
+        return electorate.nodes().equals(List.of(settings.self()));
+    }
+
+    private void again(Runnable step) {
+        ports.scheduler().after(shared.rounds().pauseMillis(++failedRounds), () -> guarded(() -> attempt(step)));
+    }
+
+    /** Nothing is sent once the client has its answer: it may have heard that nothing was written. */
+    private void guarded(Runnable step) {
+        try {
+            if (!answer.future().isComplete()) {
+                step.run();
+            }
+        } catch (RuntimeException e) {
+            answer.tryFail(e);
+        }
+    }
+
+    private void end(Versioned state, VoteTally votes) {
+        Evidence evidence = new Evidence(
+                settings.spec().n(), votes.required(), electorate.nodes().size(), votes.agreed(), true);
+        answer.tryComplete(new ReadAnswer(key, state, evidence));
+    }
+
+    private KvorumException unavailable() {
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The key's replicas could not vote: " + obstacle);
+    }
+
+    private void giveUp(KvorumException why) {
+        answer.tryFail(
+                proposal.mayBeWritten() ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
+    }
+}

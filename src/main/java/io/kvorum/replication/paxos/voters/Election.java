@@ -1,0 +1,89 @@
+package io.kvorum.replication.paxos.voters;
+
+import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterList;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The election of the next voter list by a majority of all voters in force: single-decree Paxos, both of its sides. */
+final class Election {
+    private final VoterFile file;
+    private final Function<ElectionRequest, Future<ElectionReply>> others;
+    private long highestBallot;
+
+    /** @param others leads to the other voters */
+    Election(VoterFile file, Function<ElectionRequest, Future<ElectionReply>> others) {
+        this.file = file;
+        this.others = others;
+    }
+
+    /** Answers a request once the answer is on disk. */
+    Future<ElectionReply> consider(ElectionRequest request) {
+        boolean[] granted = new boolean[1];
+        return file.change(state -> {
+                    granted[0] = request.to().equals(state.voter())
+                            && request.after()
+                                    .equals(state.lists().id(state.lists().last()))
+                            && state.pledge().grants(request.ballot(), request.list());
+                    return granted[0] ? state.with(state.pledge().after(request.ballot(), request.list())) : state;
+                })
+                .map(state -> new ElectionReply(granted[0], state.pledge()));
+    }
+
+    /**
+     * Makes one attempt.
+     *
+     * @return completes when this node goes by the elected list, which may be another's wish; fails without a majority
+     */
+    Future<VoterState> propose(VoterList wish) {
+        VoterState before = file.state();
+        highestBallot = Math.max(highestBallot, before.pledge().promised()) + 1;
+        long ballot = highestBallot;
+        return ask(before, ballot, null)
+                .map(pledges -> pledges.stream()
+                        .filter(pledge -> pledge.accepted() != null)
+                        .max(Comparator.comparingLong(Pledge::acceptedAt))
+                        .map(Pledge::accepted)
+                        .orElse(wish))
+                .compose(list -> ask(before, ballot, list).map(list))
+                .compose(elected -> file.learn(before.lists().followedBy(elected)));
+    }
+
+    /** Yields the pledges of the first majority that grants the step. */
+    private Future<List<Pledge>> ask(VoterState own, long ballot, VoterList list) {
+        VoterList voters = own.lists().inForce();
+        String after = own.lists().id(own.lists().last());
+        Promise<List<Pledge>> majority = Promise.promise();
+        List<Pledge> granted = new ArrayList<>();
+        List<Voter> refused = new ArrayList<>();
+        for (Voter voter : voters.voters()) {
+            ElectionRequest request = new ElectionRequest(voter, after, ballot, list);
+            Future<ElectionReply> asked = voter.equals(own.voter()) ? consider(request) : others.apply(request);
+            asked.onComplete(answer -> {
+                ElectionReply reply =
+                        Objects.requireNonNullElse(answer.result(), new ElectionReply(false, Pledge.NONE));
+                highestBallot = Math.max(highestBallot, reply.pledge().promised());
+                if (reply.granted()) {
+                    granted.add(reply.pledge());
+                } else {
+                    refused.add(voter);
+                }
+                if (granted.size() >= voters.majority()) {
+                    majority.tryComplete(List.copyOf(granted));
+                } else if (voters.voters().size() - refused.size() < voters.majority()) {
+                    majority.tryFail("Ballot " + ballot + " was not granted by " + refused);
+                }
+            });
+        }
+        return majority.future();
+    }
+}

@@ -1,0 +1,133 @@
+package io.kvorum.replication.paxos.voters;
+
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Placement;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Brings one voter the reserved keys that one list gave it, with their promises. It goes on when later lists come, for their new
+ * replicas may have nobody else to receive from. Records without a promise come by the range transfer, for which the read gate waits.
+ */
+final class ReservedKeyTransfer {
+    private final Voter voter;
+    private final long number;
+    private final String list;
+    private final VoterFile file;
+    private final VoterPorts ports;
+    private final Runnable whenGiven;
+    private final Map<String, Source> sources = new TreeMap<>();
+    private boolean counted;
+    private boolean stopped;
+
+    /** How far one source has come. */
+    private static final class Source {
+        private KeyRanges given = KeyRanges.NONE;
+
+        /** The report by which it was asked last. Only another report can offer more. */
+        private Report askedBy;
+
+        private boolean pulling;
+
+        /** Why its last page did not come; null when it did. */
+        private String trouble;
+    }
+
+    /** @param number of the list */
+    ReservedKeyTransfer(long number, VoterFile file, VoterPorts ports, Runnable whenGiven) {
+        this.voter = file.state().voter();
+        this.number = number;
+        this.list = file.state().lists().id(number);
+        this.file = file;
+        this.ports = ports;
+        this.whenGiven = whenGiven;
+    }
+
+    /** Whether the same voter still lacks keys by the same list. */
+    boolean isNeededBy(VoterState state) {
+        return state != null
+                && state.voter().equals(voter)
+                && list.equals(state.lists().id(number))
+                && !state.rights().lacks(number).isEmpty();
+    }
+
+    /** Whether pages are coming. */
+    boolean isFlowing() {
+        return sources.values().stream().anyMatch(source -> source.pulling && source.trouble == null);
+    }
+
+    /** Why pages did not come. */
+    Stream<String> troubles() {
+        return sources.values().stream().map(source -> source.trouble).filter(Objects::nonNull);
+    }
+
+    /** The next {@link #advance} asks the sources again that failed. */
+    void tryAgain() {
+        sources.values().stream()
+                .filter(source -> source.trouble != null && !source.pulling)
+                .forEach(source -> source.askedBy = null);
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** Asks each source for what it offers and has not given yet, and takes the vote on what enough have given. */
+    void advance(StatusTally tally, Placement placement) {
+        KeyRanges lacking = tally.own().rights().lacks(number);
+        for (Voter from : tally.sources(number)) {
+            Source source = sources.computeIfAbsent(from.id(), first -> new Source());
+            if (!source.pulling && !Objects.equals(source.askedBy, tally.reportOf(from))) {
+                source.askedBy = tally.reportOf(from);
+                KeyRanges keys =
+                        tally.offer(from, number, placement).within(lacking).minus(source.given);
+                if (!keys.isEmpty()) {
+                    pull(source, new Pull(from, number, list, keys, null));
+                }
+            }
+        }
+        if (!counted) {
+            counted = true;
+            KeyRanges received = KeyRanges.inAtLeast(
+                    tally.sourcesNeeded(number, placement.n()),
+                    sources.values().stream().map(source -> source.given).toList());
+            file.change(state -> isNeededBy(state)
+                            ? state.with(state.rights().received(number, received, placement))
+                            : state)
+                    .onFailure(notSaved -> counted = false);
+        }
+    }
+
+    private void pull(Source source, Pull pull) {
+        source.pulling = true;
+        ports.pull(pull)
+                .compose(page -> page == null || stopped
+                        ? Future.<TransferPage>failedFuture(
+                                "Node " + pull.from().id() + " gives no keys at present")
+                        : ports.receive(page.records()).map(page))
+                .onComplete(page -> merged(source, pull, page), failure -> {
+                    source.pulling = false;
+                    source.trouble = String.valueOf(failure.getMessage());
+                });
+    }
+
+    private void merged(Source source, Pull pull, TransferPage page) {
+        source.trouble = null;
+        if (page.cursor() != null) {
+            pull(source, pull.at(page.cursor()));
+            return;
+        }
+        source.pulling = false;
+        source.given = source.given.plus(pull.keys());
+        counted = false;
+        whenGiven.run();
+    }
+}

@@ -1,0 +1,175 @@
+package io.kvorum.replication.paxos.voters;
+
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterList;
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.port.Entropy;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Placement;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * What the nodes have reported, and which step that allows. Decides, and does nothing.
+ *
+ * @param reports by id, of this node and of all that answer
+ */
+record StatusTally(Report own, Map<String, Report> reports) {
+    /** @param heard with null for each node that does not answer */
+    static StatusTally of(Report own, List<Report> heard) {
+        Map<String, Report> reports = new TreeMap<>();
+        heard.stream()
+                .filter(Objects::nonNull)
+                .forEach(report -> reports.put(report.voter().id(), report));
+        reports.put(own.voter().id(), own);
+        return new StatusTally(own, reports);
+    }
+
+    VoterLists lists() {
+        return own.lists();
+    }
+
+    boolean answers(String node) {
+        return reports.containsKey(node);
+    }
+
+    /** What this very voter said; null when it is silent, or its node has become another voter. */
+    Report reportOf(Voter voter) {
+        Report report = reports.get(voter.id());
+        return report != null && report.voter().equals(voter) ? report : null;
+    }
+
+    /** Whether the members are enough for a majority of a key's {@code n} replicas. */
+    boolean hasEnoughMembers(int n) {
+        return own.members().size() >= VoterList.majorityOf(n);
+    }
+
+    /** The members that are silent, or go by another member list. */
+    List<String> absentMembers() {
+        return own.members().stream()
+                .filter(id -> !answers(id) || !reports.get(id).members().equals(own.members()))
+                .toList();
+    }
+
+    /** The members whose voter lists were founded apart from this node's. */
+    List<String> rivals() {
+        return own.members().stream()
+                .filter(id -> answers(id) && reports.get(id).lists().isRivalOf(lists()))
+                .toList();
+    }
+
+    /** The members as a list that replaces all that were reported; only when none is {@link #absentMembers absent}. */
+    VoterLists founding(boolean confirmed, Entropy entropy) {
+        long most = reports.values().stream()
+                .mapToLong(report -> report.lists().confirmations())
+                .max()
+                .orElse(0);
+        List<Voter> voters =
+                own.members().stream().map(id -> reports.get(id).voter()).toList();
+        return VoterLists.founded(confirmed ? most + 1 : 0, new VoterList(voters), entropy);
+    }
+
+    /**
+     * Whether this node is to found a list: the first one, or one in place of rivals. While all members answer and nobody has left, no
+     * node outside can vote, and no operator has to say so. The first member does it for all.
+     */
+    boolean mayFound(int n) {
+        return (reports.values().stream().allMatch(report -> report.lists().isEmpty()) || !rivals().isEmpty())
+                && hasEnoughMembers(n)
+                && own.members().get(0).equals(own.voter().id())
+                && absentMembers().isEmpty()
+                && reports.values().stream().allMatch(report -> report.departed() == 0);
+    }
+
+    /** The member as a voter of the next list; null when it is new and has not answered. */
+    private Voter candidate(String id) {
+        return answers(id) && reports.get(id).lists().endsLike(lists())
+                ? reports.get(id).voter()
+                : lists().inForce().find(id);
+    }
+
+    /** The members that are no voters yet, and have not answered. */
+    List<String> awaitedNewcomers() {
+        return own.members().stream().filter(id -> candidate(id) == null).toList();
+    }
+
+    /** Whether the list in force names the members, as they are now. */
+    boolean isUpToDate() {
+        return !lists().isEmpty()
+                && lists().inForce()
+                        .voters()
+                        .equals(own.members().stream().map(this::candidate).toList());
+    }
+
+    /** Whether nothing is left to do. */
+    boolean isAtRest() {
+        return lists().isSettled() && isUpToDate() && rivals().isEmpty();
+    }
+
+    /** The voters in force that go by this node's member list and voter list. */
+    List<Voter> supporters() {
+        return lists().inForce().voters().stream()
+                .filter(voter -> supports(reportOf(voter)))
+                .toList();
+    }
+
+    private boolean supports(Report report) {
+        return report != null
+                && report.lists().endsLike(lists())
+                && report.members().equals(own.members());
+    }
+
+    /**
+     * The list that this node is to propose; null when there is none.
+     *
+     * @param accepted what it has accepted in the election, or null. That list may be elected already, so the election is brought to an
+     *     end even when the members need none any more
+     */
+    VoterList nextList(int n, VoterList accepted) {
+        if (lists().isEmpty()
+                || !lists().inForce().has(own.voter())
+                || supporters().size() < lists().inForce().majority()) {
+            return null;
+        }
+        return isUpToDate() || !hasEnoughMembers(n) || !awaitedNewcomers().isEmpty()
+                ? accepted
+                : new VoterList(own.members().stream().map(this::candidate).toList());
+    }
+
+    /** Whether every voter in force has said that it has received its keys. */
+    boolean allHaveReceived() {
+        return !lists().isEmpty()
+                && lists().inForce().voters().stream()
+                        .map(this::reportOf)
+                        .allMatch(report -> report != null && report.rights().isWhole(lists(), lists().last()));
+    }
+
+    /** From whom this node receives keys by the list of this number: the voters before, or all others of a founded list. */
+    List<Voter> sources(long number) {
+        return lists().get(Math.max(1, number - 1)).voters().stream()
+                .filter(voter -> !voter.equals(own.voter()))
+                .toList();
+    }
+
+    /** From how many {@link #sources} this node needs each key. */
+    int sourcesNeeded(long number, int n) {
+        return number == 1 ? sources(number).size() : VoterList.majorityOf(n);
+    }
+
+    /** The keys for which one of the {@link #sources} counts: it had a vote on them, and casts none by the former list any more. */
+    KeyRanges offer(Voter source, long number, Placement placement) {
+        Report report = reportOf(source);
+        if (report == null || !gives(report.lists(), number, lists().id(number))) {
+            return KeyRanges.NONE;
+        }
+        return number == 1 ? KeyRanges.ALL : report.rights().votes(number - 1, placement);
+    }
+
+    /** Whether a node with these lists has gone on to the list of this number and id, and still keeps the keys that it had before. */
+    static boolean gives(VoterLists theirs, long number, String id) {
+        return id.equals(theirs.id(number)) && theirs.settled() < number;
+    }
+}

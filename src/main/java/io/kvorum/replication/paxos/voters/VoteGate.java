@@ -1,0 +1,117 @@
+package io.kvorum.replication.paxos.voters;
+
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
+import io.kvorum.version.Record;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Answers rounds by what {@link VoterWatch} has on disk. Asked with every step, so it works out a state only once. */
+public final class VoteGate implements Voters {
+    private final VoterWatch watch;
+    private final Supplier<Ring> members;
+    private final ReadGate readGate;
+    private View view;
+
+    /** What follows from one state of the voter and one member list. */
+    private record View(
+            VoterState state,
+            Ring members,
+            String list,
+            Ring ring,
+            boolean votersAreMembers,
+            boolean isVoter,
+            KeyRanges lacking) {
+        static View of(VoterState state, Ring members) {
+            VoterLists lists = state.lists();
+            boolean same = lists.inForce().ids().equals(members.nodes());
+            return new View(
+                    state,
+                    members,
+                    lists.id(lists.last()),
+                    same ? members : lists.inForce().ring(state.placement()),
+                    same,
+                    lists.inForce().has(state.voter()),
+                    state.rights().lacks(lists.last()));
+        }
+
+        /** Null when the two lists give the key different ones. */
+        List<String> replicas(String key) {
+            int n = state.placement().n();
+            List<String> voters = ring.preferenceList(key, n).nodes();
+            return votersAreMembers
+                            || voters.equals(members.preferenceList(key, n).nodes())
+                    ? voters
+                    : null;
+        }
+    }
+
+    /** @param members the ring of the member list in force */
+    public VoteGate(VoterWatch watch, Supplier<Ring> members, ReadGate readGate) {
+        this.watch = watch;
+        this.members = members;
+        this.readGate = readGate;
+    }
+
+    /** Null without a voter list. */
+    @SuppressWarnings("ReferenceEquality") // a changed state is another object; comparing contents would cost
+    private View view() {
+        VoterState state = watch.state();
+        if (state == null || state.lists().isEmpty()) {
+            return null;
+        }
+        if (view == null || view.state() != state || view.members() != members.get()) {
+            view = View.of(state, members.get());
+        }
+        return view;
+    }
+
+    @Override
+    public Electorate of(String key) {
+        View now = view();
+        List<String> replicas = now == null ? null : now.replicas(key);
+        if (replicas == null) {
+            throw watch.refuse("has no voters for the key");
+        }
+        return new Electorate(now.list(), replicas);
+    }
+
+    @Override
+    public KvorumException refusal(String list, String key) {
+        View now = view();
+        if (now == null || !now.list().equals(list)) {
+            return watch.refuse("does not go by the voter list of the round");
+        }
+        List<String> replicas = now.replicas(key);
+        if (replicas == null
+                || !now.isVoter()
+                || !replicas.contains(now.state().voter().id())
+                || now.lacking().contains(key)) {
+            return watch.refuse("has no vote on the key");
+        }
+        return readGate.refusal(key);
+    }
+
+    /** Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys. */
+    public boolean isAtRest() {
+        View now = view();
+        return now != null
+                && now.votersAreMembers()
+                && now.isVoter()
+                && now.state().lists().isSettled();
+    }
+
+    /**
+     * Whether a record must stay although the member list gives its key to others. A reserved one stays while this node may vote on it, or
+     * any voter may have to receive it.
+     */
+    public boolean keeps(Record record) {
+        View now = view();
+        return record.versioned().isReserved()
+                && (now == null || !now.state().lists().isSettled() || now.replicas(record.key()) == null);
+    }
+}

@@ -1,0 +1,186 @@
+package io.kvorum.replication.paxos.voters;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterList;
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.cluster.VotingRights;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Placement;
+import io.kvorum.storage.SealedJson;
+import io.kvorum.version.MalformedRecordException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The file of a voter and the messages about voter lists, each one line of {@link SealedJson}. The file:
+ *
+ * <pre>{"voter":"b@77aa02c1b3d4e5f6","confirmations":0,"origin":"a6b1c2d3e4f50617","settled":1,"lists":2,
+ * "list1":"a@5f0c2a9be1d34c77","lacks1":"","list2":"a@5f0c2a9be1d34c77,b@77aa02c1b3d4e5f6","lacks2":"0-17,905-1200",
+ * "promised":0,"acceptedAt":0,"accepted":"","n":1,"vnodes":150,"checksum":"1c291ca3"}</pre>
+ *
+ * <p>Readers pass over members that they do not know, and throw {@link MalformedRecordException} for all else that is wrong.
+ */
+public final class VoterCodec {
+    /** Leaves room to count on from any ballot that was heard. */
+    private static final long MAX_BALLOT = Long.MAX_VALUE / 2;
+
+    private VoterCodec() {}
+
+    private interface Reading<T> {
+        T of(SealedJson json) throws MalformedRecordException;
+    }
+
+    private static <T> T read(byte[] line, Reading<T> reading) throws MalformedRecordException {
+        try {
+            return reading.of(SealedJson.parse(line));
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw MalformedRecordException.content(e.getMessage());
+        }
+    }
+
+    public static byte[] encode(VoterState state) {
+        return with(state.pledge(), fields(state.rights()))
+                .put("n", state.placement().n())
+                .put("vnodes", state.placement().vnodes())
+                .seal();
+    }
+
+    public static byte[] encode(Report report) {
+        return fields(report.rights())
+                .put("members", String.join(",", report.members()))
+                .put("departed", report.departed())
+                .seal();
+    }
+
+    public static byte[] encode(ElectionRequest request) {
+        return new SealedJson()
+                .put("to", request.to().toString())
+                .put("after", request.after())
+                .put("ballot", request.ballot())
+                .put("list", Objects.toString(request.list(), ""))
+                .seal();
+    }
+
+    public static byte[] encode(ElectionReply reply) {
+        return with(reply.pledge(), new SealedJson().put("granted", reply.granted() ? 1 : 0))
+                .seal();
+    }
+
+    public static byte[] encode(Pull pull) {
+        return new SealedJson()
+                .put("from", pull.from().toString())
+                .put("number", pull.number())
+                .put("list", pull.list())
+                .put("keys", pull.keys().toString())
+                .put("cursor", Objects.toString(pull.cursor(), ""))
+                .seal();
+    }
+
+    public static VoterState state(byte[] line) throws MalformedRecordException {
+        return read(
+                line,
+                json -> new VoterState(
+                        new Placement(Math.toIntExact(json.number("n")), Math.toIntExact(json.number("vnodes"))),
+                        rights(json),
+                        pledge(json)));
+    }
+
+    public static Report report(byte[] line) throws MalformedRecordException {
+        return read(line, json -> new Report(rights(json), ids(json.text("members")), json.number("departed")));
+    }
+
+    public static ElectionRequest request(byte[] line) throws MalformedRecordException {
+        return read(
+                line,
+                json -> new ElectionRequest(
+                        Voter.parse(json.text("to")),
+                        json.text("after"),
+                        ballot(json, "ballot"),
+                        listOrNull(json.text("list"))));
+    }
+
+    public static ElectionReply reply(byte[] line) throws MalformedRecordException {
+        return read(line, json -> new ElectionReply(json.number("granted") == 1, pledge(json)));
+    }
+
+    public static Pull pull(byte[] line) throws MalformedRecordException {
+        return read(
+                line,
+                json -> new Pull(
+                        Voter.parse(json.text("from")),
+                        json.number("number"),
+                        json.text("list"),
+                        KeyRanges.parse(json.text("keys")),
+                        json.text("cursor").isEmpty() ? null : json.text("cursor")));
+    }
+
+    private static SealedJson fields(VotingRights rights) {
+        VoterLists lists = rights.lists();
+        SealedJson json = new SealedJson()
+                .put("voter", rights.voter().toString())
+                .put("confirmations", lists.confirmations())
+                .put("origin", lists.origin())
+                .put("settled", lists.settled())
+                .put("lists", lists.lists().size());
+        for (long number = lists.first(); number <= lists.last(); number++) {
+            json.put("list" + number, lists.get(number).toString());
+            json.put("lacks" + number, rights.lacks(number).toString());
+        }
+        return json;
+    }
+
+    private static VotingRights rights(SealedJson json) throws MalformedRecordException {
+        long settled = json.number("settled");
+        List<VoterList> lists = new ArrayList<>();
+        Map<Long, KeyRanges> lacking = new TreeMap<>();
+        for (long number = Math.max(1, settled); lists.size() < json.number("lists"); number++) {
+            lists.add(VoterList.parse(json.text("list" + number)));
+            lacking.put(number, KeyRanges.parse(json.text("lacks" + number)));
+        }
+        if (!lacking.getOrDefault(settled, KeyRanges.NONE).isEmpty()) {
+            throw MalformedRecordException.content("no voter lacks keys by a list that is settled");
+        }
+        return new VotingRights(
+                Voter.parse(json.text("voter")),
+                new VoterLists(json.number("confirmations"), json.text("origin"), settled, lists),
+                lacking);
+    }
+
+    private static SealedJson with(Pledge pledge, SealedJson json) {
+        return json.put("promised", pledge.promised())
+                .put("acceptedAt", pledge.acceptedAt())
+                .put("accepted", Objects.toString(pledge.accepted(), ""));
+    }
+
+    private static Pledge pledge(SealedJson json) throws MalformedRecordException {
+        return new Pledge(ballot(json, "promised"), ballot(json, "acceptedAt"), listOrNull(json.text("accepted")));
+    }
+
+    private static long ballot(SealedJson json, String name) throws MalformedRecordException {
+        if (json.number(name) > MAX_BALLOT) {
+            throw MalformedRecordException.content("\"" + name + "\" is at most " + MAX_BALLOT);
+        }
+        return json.number(name);
+    }
+
+    private static VoterList listOrNull(String text) {
+        return text.isEmpty() ? null : VoterList.parse(text);
+    }
+
+    private static List<String> ids(String joined) {
+        List<String> ids = joined.isEmpty() ? List.of() : List.of(joined.split(",", Topology.MAX_MEMBERS));
+        ids.forEach(Member::requireId);
+        return ids;
+    }
+}

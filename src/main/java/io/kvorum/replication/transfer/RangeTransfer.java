@@ -1,0 +1,230 @@
+package io.kvorum.replication.transfer;
+
+import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.MemberEntry;
+import io.kvorum.cluster.Topology;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.TopologyStore;
+import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingDiff;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Brings this node the records of key ranges that a change of the topology gave it, and keeps it from answering reads of
+ * them before it has them.
+ *
+ * <p>The <em>settled</em> topology is the last one for which this node is known to hold all its ranges. What it gained
+ * since is pulled from everybody who may have it. Every acknowledged write is on W replicas, so when all sources but
+ * W - 1 have given what they have, at least one of them had it; the others are asked on in the background. A source that
+ * lost its own data, or has not received yet what one who left long ago had, may have been that one: it counts once it holds
+ * all its ranges, and never when it went before that. One that has left and is silent is not waited for when the members hold
+ * all that it had.
+ *
+ * <p>The sources learn the topology in force before they give anything. A write that was under way there under the old
+ * one is checked against the new replicas when it ends ({@code MovedReplicas}), so none falls between the pull and the ack.
+ *
+ * <p>Used on the coordinator's event loop.
+ */
+public final class RangeTransfer implements TopologyListener {
+    private final ReplicationSettings settings;
+    private final int vnodes;
+    private final ReadGate readGate;
+    private final Ports ports;
+    private Topology settled;
+    private Topology current;
+    private Ring currentRing;
+    private TransferRun run;
+    /** Who had left when the run began: whoever leaves later may be the only one to have something. */
+    private List<MemberEntry> departedBefore = List.of();
+
+    /**
+     * What a transfer works with.
+     *
+     * @param store keeps the settled topology across restarts
+     * @param merge takes records into this node's storage; completes when they are on disk, fails when one was refused
+     * @param renewActor has this node mint under another actor from the next write on
+     * @param backoff how long to wait before a source that failed is asked again
+     */
+    public record Ports(
+            TopologyStore store,
+            TransferSource source,
+            Function<List<Record>, Future<Void>> merge,
+            Runnable renewActor,
+            Scheduler scheduler,
+            Backoff backoff,
+            TransferListener listener) {}
+
+    /** @param settled as it is on disk */
+    public RangeTransfer(ReplicationSettings settings, int vnodes, Topology settled, ReadGate readGate, Ports ports) {
+        this.settings = settings;
+        this.vnodes = vnodes;
+        this.settled = settled;
+        this.current = settled;
+        this.readGate = readGate;
+        this.ports = ports;
+    }
+
+    private Member member(String id) {
+        return current.find(id).orElse(null);
+    }
+
+    /** Takes up what a stop interrupted; to be called once, before this node answers anybody. */
+    public void start(Topology inForce, Ring ring) {
+        // What was passed over before a restart is not remembered, so it may be all that there ever was.
+        readGate.passOver(SkippedEpochs.between(settings.self(), 0, settled));
+        changed(inForce, ring, ring);
+    }
+
+    /** This node lost data, and asks for all its ranges as if it had never held any. Only {@link #save} remembers that. */
+    public void lost() {
+        stop();
+        run = null;
+        settled = settled.without(settings.self());
+        changed(current, currentRing, currentRing);
+    }
+
+    /** Completes when it is on disk which ranges this node holds, as far as that is known. */
+    public Future<Void> save() {
+        return ports.store().save(settled);
+    }
+
+    /**
+     * Whether this node may remove tombstones, or say that they may go. Nobody asks those who have left, and what they still
+     * give may be older than the tombstones.
+     */
+    public boolean allowsPurge() {
+        return readGate.isConfirmed() && (run == null || !run.asksDeparted());
+    }
+
+    /** Whether this node holds its ranges, and no page of them can be on its way here. */
+    public boolean isAtRest() {
+        return readGate.isConfirmed() && (run == null || run.isOver());
+    }
+
+    /** Pulls no more. */
+    public void stop() {
+        if (run != null) {
+            run.stop();
+        }
+    }
+
+    @Override
+    public void changed(Topology after, Ring before, Ring now) {
+        current = after;
+        currentRing = now;
+        if (Holdings.hasGone(settings.self(), settled, after)) {
+            go(after);
+            return;
+        }
+        Holdings holdings = Holdings.of(settings.self(), settled, after);
+        if (hasLost() && holdings.sources().isEmpty()) {
+            // Alone, or about to hear who the members are: then it asks them, so the loss must not be forgotten yet.
+            return;
+        }
+        readGate.passOver(holdings.passedOver());
+        // Nobody takes the place of a leaver then, and of W replicas that have a write too few would be left: whoever
+        // stays takes over all that the others have, also of keys that it held throughout, and answers them meanwhile.
+        boolean unreplaced = now.nodes().size()
+                < Math.min(settings.spec().n(), holdings.held().size());
+        List<String> complete = unreplaced ? List.of() : holdings.held();
+        TransferRequest request = new TransferRequest(settings.self(), now.nodes(), complete, holdings.since());
+        List<MemberEntry> departed =
+                after.entries().stream().filter(entry -> !entry.isMember()).toList();
+        boolean isUnderWay = run != null && !run.isReceived();
+        if (isUnderWay && run.request().equals(request) && departed.equals(departedBefore)) {
+            return;
+        }
+        double share = gainedShare(Ring.of(after.epoch(), complete, vnodes), now);
+        if (share > 0) {
+            stop();
+            Ring held = Ring.of(after.epoch(), holdings.held(), vnodes);
+            readGate.close(held, hasLost() ? ReadGate.NEVER : settled.epoch());
+            // This node may have held such keys before and have removed them. Under the same actor,
+            // its next write would replace its own earlier ones, which others still have.
+            ports.renewActor().run();
+            departedBefore = departed;
+            pull(request, holdings.sources(), share);
+        } else {
+            // What a finished run still asks for in the background is as good as before while the members are the same.
+            if (run != null && !(run.isReceived() && run.request().members().equals(now.nodes()))) {
+                stop();
+                run = null;
+            }
+            settle(after);
+        }
+    }
+
+    /** This node is no member any more, and receives nothing. */
+    private void go(Topology after) {
+        String self = settings.self();
+        stop();
+        run = null;
+        readGate.passOver(SkippedEpochs.byGoing(self, settled, after));
+        // A list without this node tells the next start that its data is lost: if the node comes back, it asks for all.
+        settle(Holdings.wentLacking(self, settled, after) ? settled.without(self) : after);
+    }
+
+    private double gainedShare(Ring held, Ring now) {
+        long gained = 0;
+        for (RingDiff.Range range :
+                RingDiff.between(held, now, settings.spec().n()).ranges()) {
+            if (range.gained().contains(settings.self())) {
+                gained += range.width();
+            }
+        }
+        return (double) gained / KeyHash.POSITIONS;
+    }
+
+    private void pull(TransferRequest request, List<Member> sources, double share) {
+        // A node that lost data was one of the W itself.
+        int mayMiss = Math.max(0, settings.spec().w() - (hasLost() ? 2 : 1));
+        int needed = sources.isEmpty() ? 0 : Math.max(1, sources.size() - mayMiss);
+        ports.listener()
+                .started(current, share, sources.stream().map(Member::id).toList(), needed);
+        run = new TransferRun(
+                request, sources, needed, successors(request, sources), ports, this::member, this::received);
+        run.start();
+    }
+
+    /**
+     * Who will do when those who left are silent. Each of the W replicas that have an acknowledged write is a member, or left its
+     * place to one, which has the write too once it holds all that the list in force gives it. One of these places may be this
+     * node's own. So W - 1 other members have the write when they all hold their ranges, and of all but W - 2 of them at least
+     * one does. With W = 1 there need be no other: then nobody but the one that left may have it.
+     */
+    private TransferRun.Successors successors(TransferRequest request, List<Member> sources) {
+        List<Member> members =
+                sources.stream().filter(source -> current.isMember(source.id())).toList();
+        int w = settings.spec().w();
+        return w == 1 || members.isEmpty()
+                ? null
+                : new TransferRun.Successors(
+                        new TransferRequest(request.node(), request.members(), request.held(), current.epoch()),
+                        members,
+                        Math.max(1, members.size() - (w - 2)));
+    }
+
+    private boolean hasLost() {
+        return !settled.knows(settings.self());
+    }
+
+    private void received() {
+        ports.listener().finished(current, run.records());
+        settle(current);
+    }
+
+    private void settle(Topology topology) {
+        readGate.open();
+        if (!topology.equals(settled)) {
+            settled = topology;
+            ports.store().save(topology).onFailure(ports.listener()::notSaved);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.kvorum.replication.transfer;
+
+import io.kvorum.cluster.Member;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * One pull of key ranges from all sources side by side. Each source has one page under way, and is asked for the next
+ * when that one is on this node's disk; one that fails begins again after a backoff.
+ *
+ * <p>When only nodes are missing that have left and do not answer, the members are asked a second time: they may have received by
+ * now all that those had. What they gave the first time may be older than that.
+ */
+final class TransferRun {
+    /** About five minutes. A node that left and does not answer for so long is not coming back. */
+    private static final int GIVE_UP_ATTEMPTS = 60;
+
+    private final TransferRequest request;
+    private final Map<String, Pull> pulls = new TreeMap<>();
+    private final RangeTransfer.Ports ports;
+    private final Function<String, Member> member;
+    private final Runnable whenReceived;
+    private final Successors successors;
+    /** Whether nodes that are no sources may have what the sources lack. */
+    private final boolean othersMayHaveMore;
+    /** The second pull, from the successors; null before it begins. */
+    private TransferRun instead;
+
+    private int needed;
+    private int done;
+    private long records;
+    private boolean received;
+    private boolean stopped;
+
+    /** How far one source has come. */
+    private static final class Pull {
+        private final Member lastKnown;
+        private String cursor;
+        private long count;
+        private int failures;
+        /** Whether it gave all that it has, which is not all that it will have. */
+        private boolean receiving;
+
+        Pull(Member lastKnown) {
+            this.lastKnown = lastKnown;
+        }
+    }
+
+    /**
+     * Members that may stand in for those who have left.
+     *
+     * @param request of which only those count who hold all that the member list in force gives them
+     * @param needed how many of them must
+     */
+    record Successors(TransferRequest request, List<Member> members, int needed) {}
+
+    /**
+     * @param needed sources that must have given everything, unless no other has more
+     * @param successors null when nobody can stand in for one that has left
+     * @param member where a node is asked now; null when it is no member any more
+     * @param whenReceived called once when so many have
+     */
+    TransferRun(
+            TransferRequest request,
+            List<Member> sources,
+            int needed,
+            Successors successors,
+            RangeTransfer.Ports ports,
+            Function<String, Member> member,
+            Runnable whenReceived) {
+        this.request = request;
+        this.needed = needed;
+        this.successors = successors;
+        this.ports = ports;
+        this.member = member;
+        this.whenReceived = whenReceived;
+        this.othersMayHaveMore = false;
+        sources.forEach(source -> pulls.put(source.id(), new Pull(source)));
+    }
+
+    private TransferRun(TransferRun first, Successors successors) {
+        this.request = successors.request();
+        this.needed = successors.needed();
+        this.successors = null;
+        this.ports = first.ports;
+        this.member = first.member;
+        this.whenReceived = first::end;
+        this.othersMayHaveMore = true;
+        successors.members().forEach(source -> pulls.put(source.id(), new Pull(source)));
+    }
+
+    TransferRequest request() {
+        return request;
+    }
+
+    /** Whether enough sources have given everything; the others are still asked. */
+    boolean isReceived() {
+        return received;
+    }
+
+    /** Whether no source is asked any more. */
+    boolean isOver() {
+        return received && pulls.isEmpty();
+    }
+
+    /** Whether a source is still asked that is no member any more. */
+    boolean asksDeparted() {
+        return pulls.keySet().stream().anyMatch(node -> member.apply(node) == null);
+    }
+
+    long records() {
+        return instead == null ? records : records + instead.records;
+    }
+
+    void start() {
+        List.copyOf(pulls.values()).forEach(this::next);
+        endWhenReceived();
+    }
+
+    void stop() {
+        stopped = true;
+        if (instead != null) {
+            instead.stop();
+        }
+    }
+
+    private void next(Pull pull) {
+        if (stopped) {
+            return;
+        }
+        Member current = member.apply(pull.lastKnown.id());
+        ports.source()
+                .next(current == null ? pull.lastKnown : current, request, pull.cursor)
+                .compose(page -> stopped
+                        ? Future.succeededFuture(page)
+                        : ports.merge().apply(page.records()).map(page))
+                .onComplete(page -> merged(pull, page), failure -> failed(pull, failure));
+    }
+
+    private void merged(Pull pull, TransferPage page) {
+        if (stopped) {
+            return;
+        }
+        records += page.records().size();
+        pull.count += page.records().size();
+        ports.listener().received(page.records().size());
+        if (page.cursor() != null) {
+            pull.cursor = page.cursor();
+            next(pull);
+        } else if (page.total() != pull.count) {
+            failed(
+                    pull,
+                    new IllegalStateException(
+                            "the source counted " + page.total() + " records, " + pull.count + " arrived"));
+        } else if (page.state() == TransferPage.State.RECEIVING) {
+            pull.receiving = true;
+            failed(
+                    pull,
+                    new IllegalStateException("the source does not hold all its ranges, and receives them itself"));
+        } else {
+            if (page.state() == TransferPage.State.WHOLE) {
+                done++;
+            }
+            pulls.remove(pull.lastKnown.id());
+            endWhenReceived();
+        }
+    }
+
+    private void failed(Pull pull, Throwable failure) {
+        if (stopped) {
+            return;
+        }
+        String node = pull.lastKnown.id();
+        pull.cursor = null;
+        pull.count = 0;
+        pull.failures++;
+        if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
+            pulls.remove(node);
+            needed = Math.min(needed, done + pulls.size());
+            ports.listener().sourceGivenUp(node);
+            endWhenReceived();
+            return;
+        }
+        long delay = ports.backoff().delayMillis(pull.failures);
+        ports.listener().sourceFailed(node, failure, delay);
+        ports.scheduler().after(delay, () -> next(pull));
+        endWhenReceived();
+    }
+
+    /** When nobody is silent, those who are not whole need not be waited for: nobody has more than was given. */
+    private void endWhenReceived() {
+        if (stopped || received) {
+            return;
+        }
+        boolean allGave = !othersMayHaveMore && pulls.values().stream().allMatch(pull -> pull.receiving);
+        if (done >= needed || allGave) {
+            end();
+        } else if (successors != null && instead == null && onlyDepartedAreSilent()) {
+            instead = new TransferRun(this, successors);
+            instead.start();
+        }
+    }
+
+    private void end() {
+        received = true;
+        if (instead != null) {
+            instead.stop();
+        }
+        whenReceived.run();
+    }
+
+    /** Whether enough members have given what they have, and no one that has left answers. */
+    private boolean onlyDepartedAreSilent() {
+        List<Pull> departed = pulls.values().stream()
+                .filter(pull -> member.apply(pull.lastKnown.id()) == null)
+                .toList();
+        int membersLeft = pulls.size() - departed.size();
+        return !departed.isEmpty()
+                && departed.stream().allMatch(pull -> pull.failures > 0)
+                && successors.members().size() - membersLeft >= successors.needed();
+    }
+}

@@ -1,0 +1,2 @@
+/** Brings a node the key ranges that a change of members gave it. */
+package io.kvorum.replication.transfer;
