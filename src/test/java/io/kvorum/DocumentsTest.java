@@ -26,13 +26,14 @@ class DocumentsTest {
     private static final Pattern SENTENCE_END = Pattern.compile("(?<=[.!?])[)*\"]*\\s+");
 
     static List<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.list(Path.of("src/docs"))) {
+        try (Stream<Path> docs = Files.walk(Path.of("src/docs"))) {
             return Stream.concat(
                             Stream.of(
                                     Path.of("README.md"),
                                     Path.of("loadtest/README.md"),
-                                    Path.of("loadtest/compare/README.md")),
-                            docs)
+                                    Path.of("loadtest/compare/README.md"),
+                                    Path.of("src/test/java/io/kvorum/mutant/README.md")),
+                            docs.filter(Files::isRegularFile))
                     .sorted()
                     .toList();
         }

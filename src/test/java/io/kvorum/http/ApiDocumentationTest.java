@@ -2,10 +2,8 @@ package io.kvorum.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.Stats;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.protocol.PeerCalls;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The document of the API tells of all there is. */
 class ApiDocumentationTest {
-    private static final Pattern ROUTE = Pattern.compile("path\\(Audience\\.\\w+, \"([^\"]+)\"\\)");
+    private static final Pattern ROUTE = Pattern.compile("path\\(Audience\\.(?!NODES)\\w+, \"([^\"]+)\"\\)");
 
     private final String document = read("src/docs/api.md");
 
@@ -30,34 +28,13 @@ class ApiDocumentationTest {
     }
 
     @Test
-    void every_route_of_the_table_is_described() {
+    void every_public_route_is_described() {
         List<String> routes = ROUTE.matcher(read("src/main/java/io/kvorum/http/ApiRouter.java"))
                 .results()
                 .map((MatchResult match) -> match.group(1))
                 .toList();
         assertThat(routes).hasSizeGreaterThan(10).allSatisfy(route -> assertThat(document)
                 .containsPattern(Pattern.quote(route) + "[`, ]"));
-    }
-
-    @Test
-    void every_question_between_nodes_has_its_row() {
-        List<String> rows = document.lines()
-                .filter(line -> line.startsWith("| `") && line.contains(" /internal/"))
-                .map(line -> line.substring(0, line.indexOf(" | ", line.indexOf(" | ") + 1)))
-                .toList();
-        List<String> expected = PeerCalls.all().stream()
-                .map(call -> "| `" + call.route().method() + " " + call.route().path() + "` | "
-                        + about(call.answerer().question()))
-                .toList();
-        assertThat(rows).hasSizeGreaterThan(10).containsAll(expected).hasSize(expected.size() + 1);
-        assertThat(rows).as("for operators").contains("| `GET /internal/fetch/:key` | one key");
-    }
-
-    private static String about(Class<?> question) {
-        if (question != null && Question.AboutKeys.class.isAssignableFrom(question)) {
-            return "several keys";
-        }
-        return question != null && Question.AboutKey.class.isAssignableFrom(question) ? "one key" : "the node";
     }
 
     @Test

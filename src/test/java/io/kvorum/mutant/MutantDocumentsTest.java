@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
-/** The mutants and the table of them in the documentation. */
+/** The mutants and the table of them in the README of this folder. */
 class MutantDocumentsTest {
-    private static final Path DOCUMENT = Path.of("src", "docs", "planted-bugs.md");
+    private static final Path DOCUMENT = Path.of("src/test/java/io/kvorum/mutant/README.md");
     private static final Pattern TABLE = Pattern.compile("(?<=<!-- mutants -->\n).*?(?=<!-- end -->)", Pattern.DOTALL);
     private static final String HOW = "rewrite with mvn test -Dtest=MutantDocumentsTest -Dkvorum.docs.write=true";
 
