@@ -17,18 +17,16 @@ public record AccessConfig(
                     + " `kvorum server --set access.accountsFile=accounts.json` with your other flags.";
 
     static final ConfigField<String> ACCOUNTS_FILE = FileType.field(
-            "access.accountsFile",
-            "The accounts, as kvorum token writes them. A changed file holds within two seconds.");
+            "access.accountsFile", "The accounts, as kvorum token writes them. Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "A secret of at least 32 characters, the same on all members, by which they know each other without "
-                    + "certificates of their own. Further lines are secrets that are still taken.");
+            "A secret of at least 32 characters, the same on all members, which authenticates nodes without"
+                    + " certificates. Further lines are secrets that are also accepted.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),
             true,
-            "Whether requests without an account are refused once there is one, and calls of nodes without the "
-                    + "secret of the cluster. False is the first half of the change-over.");
+            "Whether requests without an account are refused once there is one, as are node calls without the cluster secret. False is for migrating a running cluster.");
     static final ConfigField<Boolean> REFUSE_OPEN = ConfigField.of(
             "access.refuseOpen",
             new BooleanType(),

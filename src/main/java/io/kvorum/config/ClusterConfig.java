@@ -28,8 +28,8 @@ public record ClusterConfig(String name, List<Member> peers, int vnodes, String 
                     "cluster.peers",
                     new PeersType(),
                     List.<Member>of(),
-                    "The other members. This node may stand among them, at its own address, so that all can have one list."
-                            + " Elsewhere than in the file: id=host:port,id=host:port.")
+                    "The other members. The list may include this node at its own address, so all can share it. Outside"
+                            + " the file: id=host:port,id=host:port.")
             .flag("--peers");
 
     static final ConfigField<Long> VNODES = ConfigField.integer(
@@ -52,7 +52,7 @@ public record ClusterConfig(String name, List<Member> peers, int vnodes, String 
             new OptionalType<>(new IntegerType(
                     1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
-            "Holds the whole cluster at this level of stored and sent forms, so that the version before can come back."
+            "Holds the whole cluster at this level of the disk and wire format, so that an upgrade can be rolled back."
                     + " See upgrade.md in the manual.");
 
     public ClusterConfig {

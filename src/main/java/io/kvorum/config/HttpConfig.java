@@ -70,22 +70,22 @@ public record HttpConfig(
             "http.transport",
             new ChoiceType<>(SocketTransport.class),
             SocketTransport.AUTO,
-            "How the node speaks to the kernel about sockets, and with io_uring about its log: auto takes io_uring where the"
-                    + " kernel lets it, else epoll, else what the JDK has. An embedding application decides for itself.");
+            "The I/O interface for sockets, and with io_uring also for the write-ahead log. auto tries io_uring,"
+                    + " then epoll, then the JDK's. An embedding application chooses its own.");
 
     static final ConfigField<List<String>> HOSTS = ConfigField.of(
             "http.hosts",
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
-            "The names under which the node answers, against DNS rebinding; empty is any. IP addresses, localhost"
-                    + " and the host of http.advertised always do.");
+            "Allowed host names, against DNS rebinding; empty allows any. IP addresses, localhost and the host of"
+                    + " http.advertised are always allowed.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(
                     "an origin like https://shop.example.com, without a path",
                     "^[A-Za-z][A-Za-z0-9+.-]*://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$")),
             List.of(),
-            "The foreign web pages that may call the API (CORS).");
+            "The other origins whose web pages may call the API (CORS).");
 
     public HttpConfig {
         Objects.requireNonNull(host, "host");

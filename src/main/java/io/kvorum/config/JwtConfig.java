@@ -15,21 +15,20 @@ public record JwtConfig(String keysFile, String issuer, String audience, String 
 
     static final ConfigField<String> KEYS_FILE = FileType.field(
             "jwt.keysFile",
-            "The public keys of the identity provider: its JWKS, or keys or certificates in PEM. A changed file "
-                    + "holds within two seconds.");
+            "The public keys of the identity provider: its JWKS, or keys or certificates in PEM. Changes apply within two seconds.");
     static final ConfigField<String> ISSUER = ConfigField.of(
             "jwt.issuer", new OptionalType<>(TEXT), null, "What the claim iss must say. Needed with jwt.keysFile.");
     static final ConfigField<String> AUDIENCE = ConfigField.of(
             "jwt.audience",
             new OptionalType<>(TEXT),
             null,
-            "What the claim aud must hold, so that a token for another service does not do. Needed with "
+            "What the claim aud must contain, so that tokens for other services are refused. Needed with "
                     + "jwt.keysFile.");
     static final ConfigField<String> RIGHTS_CLAIM = ConfigField.of(
             "jwt.rightsClaim",
             TEXT,
             "kvorum",
-            "The claim that lists the rights, such as read:shop/ and monitor. Dots lead into nested objects, whose names may have dots too.");
+            "The claim that lists the permissions, such as read:shop/ and monitor. Dots lead into nested objects, whose names may have dots too.");
 
     static final JwtConfig DEFAULT = new JwtConfig(
             KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());

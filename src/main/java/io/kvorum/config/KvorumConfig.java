@@ -48,14 +48,14 @@ public record KvorumConfig(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
             ConflictPolicy.LWW,
-            "What becomes of concurrent writes: the latest stays, or all stay as siblings until a write covers them."
+            "Conflict resolution: the last write wins, or concurrent writes stay as siblings until a write covers them."
                     + " The same on every member.");
 
     static final ConfigField<RepairMode> REPAIR = ConfigField.of(
             "repair",
             new ChoiceType<>(RepairMode.class),
             RepairMode.ASYNC,
-            "Whether a read that found stale replicas answers at once, or after the merge is on W of them.");
+            "Read repair: whether a read that found stale replicas answers at once, or after W replicas have the merged value.");
 
     /**
      * @throws ConfigException when any rule is broken; it carries all of them

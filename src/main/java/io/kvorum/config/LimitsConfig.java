@@ -83,8 +83,8 @@ public record LimitsConfig(
             20_000,
             1,
             1_000_000,
-            "Open connections; on more only other nodes and probes are served. Fewer where the process may not open so"
-                    + " many files and sockets.");
+            "Open connections; beyond this, only other nodes and probes are served. The process's limit on open"
+                    + " files may lower it.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Records in one batch to a peer or the disk.");
@@ -104,7 +104,7 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Records kept in memory for each unreachable peer, 64 MiB of them at most; what is dropped is found by comparison when it answers again.");
+            "Hinted handoff: records kept in memory for each unreachable peer, at most 64 MiB. Anti-entropy repairs the rest when the peer returns.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",

@@ -41,7 +41,7 @@ public record NodeConfig(String id, String dataDir, String zone) {
             "node.zone",
             new OptionalType<>(NAME_TYPE),
             (String) null,
-            "Where the node stands, for example a data centre or a rack; shown in the list of nodes.");
+            "The node's location, such as a data centre or a rack. Shown in the list of nodes.");
 
     public NodeConfig {
         Objects.requireNonNull(id, "id");

@@ -23,7 +23,7 @@ public record QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutM
                     0,
                     1,
                     MAX_N,
-                    "Replicas of each key. The same on every member, and for as long as several hold keys.")
+                    "Replicas of each key (replication factor). The same on every member, and fixed while several hold keys.")
             .derived("3 with peers or join, 1 alone")
             .flag("--n");
 

@@ -17,8 +17,7 @@ public record TlsConfig(
             "tls.mode",
             new ChoiceType<>(TlsMode.class),
             TlsMode.OFF,
-            "Whether http.port speaks TLS. With optional it takes both, which is the first half of the "
-                    + "change-over.");
+            "Whether http.port speaks TLS. optional also accepts plain HTTP, for migrating a running cluster.");
     static final ConfigField<String> CERTIFICATE_FILE = FileType.field(
             "tls.certificateFile",
             "The node's certificate in PEM, followed by its chain. A changed file is used for new connections.");
@@ -26,11 +25,11 @@ public record TlsConfig(
             FileType.field("tls.keyFile", "The private key of that certificate in PEM, without a passphrase.");
     static final ConfigField<String> AUTHORITIES_FILE = FileType.field(
             "tls.authoritiesFile",
-            "The certificates of the cluster's own authorities in PEM. Nodes know each other by what these have "
-                    + "signed.");
+            "The cluster's own CA certificates in PEM. Nodes authenticate each other by certificates that these"
+                    + " signed.");
     static final ConfigField<String> CLIENT_AUTHORITIES_FILE = FileType.field(
             "tls.clientAuthoritiesFile",
-            "Further authorities in PEM. What they have signed can be an account, but never a node.");
+            "Further CA certificates in PEM. What they signed can identify an account, but never a node.");
 
     static final TlsConfig DEFAULT = new TlsConfig(
             MODE.defaultValue(),

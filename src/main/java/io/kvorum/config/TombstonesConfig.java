@@ -16,8 +16,8 @@ public record TombstonesConfig(long keepSeconds) {
             864_000,
             0,
             3_153_600_000L,
-            "Age from which the mark of a deleted key may be removed, once no member holds anything older of it; 0 keeps"
-                    + " all for ever. Files that are older may bring deleted keys back. The same on every member.");
+            "Age at which a deleted key's tombstone may be purged, once no member holds an older version; 0 keeps"
+                    + " all for ever. Older files may bring deleted keys back. The same on every member.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));

@@ -28,7 +28,7 @@ public record WalConfig(FsyncPolicy fsync, long fsyncIntervalMs, long segmentByt
             67_108_864,
             65_536,
             1_073_741_824,
-            "Size at which the log goes on in a new file. At least limits.batchBytes.");
+            "Size at which the log starts a new file. At least limits.batchBytes.");
 
     public WalConfig {
         Objects.requireNonNull(fsync, "fsync");

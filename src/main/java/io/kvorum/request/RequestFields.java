@@ -51,7 +51,7 @@ public final class RequestFields {
             OF_KEYS,
             Set.of(PATH, FORWARD),
             Level.RELEASED,
-            "the key; percent-encoded in a path only");
+            "the key, percent-encoded in a path");
 
     public static final RequestField<String> VALUE = new RequestField<>(
             "value",
@@ -59,7 +59,7 @@ public final class RequestFields {
             Set.of(PUT),
             Set.of(BODY, FORWARD),
             Level.RELEASED,
-            "what is stored; this or `valueBase64`");
+            "the value; this or `valueBase64`");
 
     public static final RequestField<String> VALUE_BASE64 = new RequestField<>(
             "valueBase64",
@@ -67,7 +67,7 @@ public final class RequestFields {
             Set.of(PUT),
             Set.of(BODY, FORWARD),
             Level.RELEASED,
-            "what is stored, of any bytes");
+            "a binary value");
 
     public static final RequestField<String> CONTENT_TYPE = new RequestField<>(
             "contentType",
@@ -81,13 +81,13 @@ public final class RequestFields {
             "context",
             new RequestType<>(
                     Kind.TEXT,
-                    "the `context` of an earlier answer for this key",
+                    "an earlier `context` of this key",
                     (key, name, said) -> RequestRules.context(key, (String) said),
                     (key, token) -> token.encode(key)),
             Set.of(PUT, DELETE),
             Set.of(HEADER, BODY, FORWARD),
             Level.RELEASED,
-            "what the client has seen, and so what the write replaces");
+            "what the write replaces");
 
     public static final RequestField<ETags> IF_MATCH = new RequestField<>(
             "ifMatch",
@@ -117,19 +117,19 @@ public final class RequestFields {
             Set.of(PUT, PATCH),
             Set.of(QUERY, BODY, FORWARD),
             Level.LISTS_AND_EXPIRY,
-            "how long the value lives; without it, it lasts");
+            "time to live; default `none`");
 
     public static final RequestField<Expiry> EXPIRES = new RequestField<>(
             "expires",
             new RequestType<>(
                     Kind.TEXT,
-                    "a moment like `2030-12-24T20:15:30.123Z`",
+                    "a time like `2030-12-24T20:15:30.123Z`",
                     (key, name, said) -> ExpiryText.moment(name, (String) said),
                     (key, expiry) -> ExpiryText.moment(expiry.millis())),
             Set.of(PUT, PATCH),
             Set.of(QUERY, BODY, FORWARD),
             Level.LISTS_AND_EXPIRY,
-            "when the value ends, as answers show it; instead of `ttl`");
+            "the expiry time, instead of `ttl`");
 
     public static final RequestField<QuorumLevel> W = new RequestField<>(
             "w",
@@ -157,7 +157,7 @@ public final class RequestFields {
             Set.of(Operation.values()),
             Set.of(QUERY),
             Level.RELEASED,
-            "the request's deadline, from when its body is there; default `quorum.timeoutMs`, and `quorum.maxTimeoutMs` for each page of a list");
+            "deadline, counted from the end of the body; default `quorum.timeoutMs`, or `quorum.maxTimeoutMs` per list page");
 
     public static final RequestField<Boolean> RETURN_BODY = new RequestField<>(
             "returnBody",
@@ -165,7 +165,7 @@ public final class RequestFields {
             Set.of(PUT, PATCH),
             Set.of(QUERY),
             Level.RELEASED,
-            "`true` puts the value into the answer");
+            "returns the value too");
 
     public static final RequestField<Boolean> RAW = new RequestField<>(
             "raw",
@@ -173,19 +173,13 @@ public final class RequestFields {
             Set.of(GET, PUT),
             Set.of(QUERY, HTTP_ONLY),
             Level.RELEASED,
-            "`true` leaves out the object around the value: a GET answers with the value alone, under its own type, and a JSON body"
-                    + " of a PUT is the value");
+            "the body is the bare value");
 
     public static final RequestField<String> PREFIX = new RequestField<>(
-            "prefix", KEY_PART, Set.of(LIST), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "what the keys begin with");
+            "prefix", KEY_PART, Set.of(LIST), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "the key prefix");
 
     public static final RequestField<String> AFTER = new RequestField<>(
-            "after",
-            KEY_PART,
-            Set.of(LIST),
-            Set.of(QUERY),
-            Level.LISTS_AND_EXPIRY,
-            "only keys behind this one: the `next` of the page before");
+            "after", KEY_PART, Set.of(LIST), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "starts after this key");
 
     public static final RequestField<Long> LIMIT = new RequestField<>(
             "limit",
@@ -197,7 +191,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "the most keys of the answer; default 100, and all in a stream of lines");
+            "maximum number of keys; default 100, or all in a stream");
 
     public static final RequestField<Boolean> VALUES = new RequestField<>(
             "values",
@@ -205,7 +199,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "`true` adds the values");
+            "adds the values");
 
     public static final RequestField<Boolean> COUNT = new RequestField<>(
             "count",
@@ -213,7 +207,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "`true` answers how many keys there are, and no keys");
+            "returns only the number of keys");
 
     /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);
@@ -247,7 +241,7 @@ public final class RequestFields {
     private static RequestType<ETags> etags(Function<String, ETags> parser) {
         return new RequestType<>(
                 Kind.TEXT,
-                "an ETag, several with commas between them, or `*` for any value",
+                "comma-separated ETags, or `*`",
                 (key, name, said) -> parser.apply((String) said),
                 (key, tags) -> tags.toString());
     }

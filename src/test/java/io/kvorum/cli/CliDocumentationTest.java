@@ -15,6 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Every example in the document and in the help texts is a command line that is understood. */
@@ -31,15 +33,16 @@ class CliDocumentationTest {
         return Main.create(args -> 0).commandLine(console).setExpandAtFiles(false);
     }
 
-    @Test
-    void examples_of_the_document_are_understood() throws IOException {
-        String document = Files.readString(Path.of("src/docs/cli.md")).replace("\\\n", "");
+    @ParameterizedTest
+    @CsvSource({"cli.md, 20", "import-export.md, 5"})
+    void examples_of_the_document_are_understood(String page, int fewest) throws IOException {
+        String document = Files.readString(Path.of("src/docs", page)).replace("\\\n", "");
         Matcher block = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL).matcher(document);
         int understood = 0;
         while (block.find()) {
             understood += understand(block.group(1).lines());
         }
-        assertThat(understood).isGreaterThan(20);
+        assertThat(understood).isGreaterThanOrEqualTo(fewest);
     }
 
     @Test

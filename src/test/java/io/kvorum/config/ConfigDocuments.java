@@ -16,7 +16,7 @@ final class ConfigDocuments {
     static final Path REFERENCE = Path.of("src", "docs", "configuration.md");
 
     private static final Pattern GENERATED =
-            Pattern.compile("<!-- (table ?[a-z]*|defaults) -->\n.*?<!-- end -->", Pattern.DOTALL);
+            Pattern.compile("<!-- table( ?[a-z]*) -->\n.*?<!-- end -->", Pattern.DOTALL);
 
     private static final Map<String, String> SECTIONS = Map.of(
             "node", "Who the node is and where it keeps its data.",
@@ -67,22 +67,21 @@ final class ConfigDocuments {
     /** The reference with its generated parts made anew. */
     static String reference(String current) {
         return GENERATED.matcher(current).replaceAll(match -> {
-            String kind = match.group(1).strip();
-            String content = kind.equals("defaults")
-                    ? defaults()
-                    : table(kind.substring("table".length()).strip());
-            return Matcher.quoteReplacement("<!-- " + match.group(1) + " -->\n" + content + "<!-- end -->");
+            String content = table(match.group(1).strip());
+            return Matcher.quoteReplacement("<!-- table" + match.group(1) + " -->\n" + content + "<!-- end -->");
         });
     }
 
-    private static String defaults() {
-        return "```json\n" + KvorumConfig.defaults().toJson().encodePrettily() + "\n```\n";
+    /** The variable of a setting, and its flag if it has one of its own. */
+    static String variableAndFlag(ConfigField<?> field) {
+        String variable = "`" + field.env() + "`";
+        return field.flag().startsWith("--set") ? variable : variable + ", `" + field.flag() + "`";
     }
 
     private static String table(String section) {
         StringBuilder table = new StringBuilder("""
-                | Setting | Type | Default | Range | What it does | Environment | Flag |
-                |---|---|---|---|---|---|---|
+                | Setting | Type | Default | Range | What it does | Variable, flag |
+                |---|---|---|---|---|---|
                 """);
         for (ConfigField<?> field : ConfigFields.inSection(section)) {
             List<String> cells = List.of(
@@ -91,8 +90,7 @@ final class ConfigDocuments {
                     field.defaultText(),
                     field.range(),
                     field.description(),
-                    "`" + field.env() + "`",
-                    "`" + field.flag() + "`");
+                    variableAndFlag(field));
             table.append("| ").append(String.join(" | ", cells)).append(" |\n");
         }
         return table.toString();

@@ -38,7 +38,7 @@ class ConfigDocumentsTest {
         for (ConfigField<?> field : ConfigFields.all()) {
             assertThat(reference)
                     .as(field.path())
-                    .contains("| `" + field.path() + "` |", "`" + field.env() + "`", "`" + field.flag() + "`");
+                    .contains("| `" + field.path() + "` |", "| " + ConfigDocuments.variableAndFlag(field) + " |");
         }
     }
 

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the examples of the page, and runs them against three nodes. One test takes the first node away, and none needs it back. */
+/**
+ * Compiles the recipes and the client's example in plain Java, and runs them against three nodes. One test takes the first node away,
+ * and none needs it back.
+ */
 class RecipesDocumentationTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?class (\\w+).*?)```", Pattern.DOTALL);
 
@@ -53,7 +56,7 @@ class RecipesDocumentationTest {
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-classpath", System.getProperty("java.class.path")));
         List<String> names = new ArrayList<>();
-        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("src/docs/recipes.md")));
+        Matcher example = EXAMPLE.matcher(plainJavaSection() + Files.readString(Path.of("src/docs/recipes.md")));
         while (example.find()) {
             names.add(example.group(2));
             arguments.add(Files.writeString(directory.resolve(example.group(2) + ".java"), example.group(1))
@@ -76,6 +79,12 @@ class RecipesDocumentationTest {
                             == 412);
         }
         kv = KvClient.connect(KvClientOptions.of(nodes.address("node1"), nodes.address("node2")));
+    }
+
+    private static String plainJavaSection() throws IOException {
+        String page = Files.readString(Path.of("src/docs/client.md"));
+        int start = page.indexOf("## Plain Java");
+        return page.substring(start, page.indexOf("\n## ", start));
     }
 
     @AfterAll

@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,29 +19,27 @@ class RequestDocumentsTest {
 
     @Test
     void the_api_tells_where_each_field_stands() throws IOException {
-        assertTable(
-                "api.md",
-                List.of("Name", "Of", "In HTTP", "What it may be", "What it says"),
-                field -> List.of(
-                        "`" + field.name() + "`",
-                        operations(field, Operation::name),
-                        places(field),
-                        field.range(),
-                        field.description()),
-                field -> true);
+        Path file = Path.of("src", "docs", "api.md");
+        String head = "| Name | Of | In HTTP | Values | Meaning |\n|---|---|---|---|---|\n";
+        String table =
+                RequestFields.all().stream().map(RequestDocumentsTest::row).collect(Collectors.joining());
+        String expected = Pattern.compile(Pattern.quote(head) + "(\\|.*\n)*")
+                .matcher(Files.readString(file))
+                .replaceFirst(Matcher.quoteReplacement(head + table));
+        if (Boolean.getBoolean("kvorum.docs.write")) {
+            Files.writeString(file, expected);
+        }
+        assertThat(Files.readString(file)).as(HOW).contains(head + table).isEqualTo(expected);
     }
 
     @Test
-    void the_client_s_document_tells_what_messages_hold() throws IOException {
-        assertTable(
-                "client.md",
-                List.of("Member", "Of", "What it may be", "What it says"),
-                field -> List.of(
-                        "`" + field.name() + "`",
-                        operations(field, Operation::wireName),
-                        field.range(),
-                        field.description()),
-                RequestDocumentsTest::isInMessages);
+    void the_embedding_page_names_the_fields_that_messages_lack() throws IOException {
+        String lacking = RequestFields.all().stream()
+                .filter(field -> !isInMessages(field))
+                .map(field -> "`" + field.name() + "`")
+                .collect(Collectors.joining(", "));
+        assertThat(Files.readString(Path.of("src/docs/embedding.md")))
+                .contains("for that operation, except " + lacking + ".");
     }
 
     private static boolean isInMessages(RequestField<?> field) {
@@ -59,39 +55,18 @@ class RequestDocumentsTest {
                         .toList());
     }
 
-    /** The table with these titles, as the rows of the fields make it. */
-    private static void assertTable(
-            String document,
-            List<String> titles,
-            Function<RequestField<?>, List<String>> cells,
-            Predicate<RequestField<?>> shown)
-            throws IOException {
-        Path file = Path.of("src", "docs", document);
-        String head = row(titles) + "|---".repeat(titles.size()) + "|\n";
-        String table = RequestFields.all().stream()
-                .filter(shown)
-                .map(cells)
-                .map(RequestDocumentsTest::row)
-                .collect(Collectors.joining());
-        String expected = Pattern.compile(Pattern.quote(head) + "(\\|.*\n)*")
-                .matcher(Files.readString(file))
-                .replaceFirst(Matcher.quoteReplacement(head + table));
-        if (Boolean.getBoolean("kvorum.docs.write")) {
-            Files.writeString(file, expected);
-        }
-        assertThat(Files.readString(file)).as(HOW).contains(head + table).isEqualTo(expected);
-    }
-
-    private static String row(List<String> cells) {
+    private static String row(RequestField<?> field) {
+        List<String> cells =
+                List.of("`" + field.name() + "`", operations(field), places(field), field.range(), field.description());
         return "| " + String.join(" | ", cells) + " |\n";
     }
 
-    private static String operations(RequestField<?> field, Function<Operation, String> name) {
+    private static String operations(RequestField<?> field) {
         List<Operation> operations =
                 Arrays.stream(Operation.values()).filter(field::isOn).toList();
         return operations.size() == Operation.values().length
                 ? "all"
-                : operations.stream().map(name).collect(Collectors.joining(", "));
+                : operations.stream().map(Operation::name).collect(Collectors.joining(", "));
     }
 
     private static String places(RequestField<?> field) {
