@@ -18,8 +18,11 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.kvorum.ring.Placement;
+import io.kvorum.ring.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,6 +159,19 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.kvorum\\.bus\\.StorageMessages.*")
+                .check(CLASSES);
+    }
+
+    @Test
+    void only_placement_makes_rings() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(Placement.class)
+                .should()
+                .accessTargetWhere(describe(
+                        "a constructor of Ring",
+                        access -> access.getTargetOwner().isEquivalentTo(Ring.class)
+                                && access.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)))
                 .check(CLASSES);
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.cluster;
 import io.kvorum.cluster.MemberEntry.Status;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.version.MalformedRecordException;
 import java.util.Collection;
 import java.util.Collections;
@@ -113,6 +114,11 @@ public final class Topology {
     /** The ids of the members, sorted. */
     public List<String> memberIds() {
         return members.stream().map(Member::id).toList();
+    }
+
+    /** The members, as a ring is made of them. */
+    public RingMembers ringMembers() {
+        return new RingMembers(memberIds());
     }
 
     /** All that is known, departed ids included, sorted by id. */

@@ -2,7 +2,7 @@ package io.kvorum.cluster;
 
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
-import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingMembers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -53,14 +53,14 @@ public record VoterList(List<Voter> voters) {
                 .orElse(null);
     }
 
-    /** Made with every call. */
-    public Ring ring(Placement placement) {
-        return Ring.of(0, ids(), placement.vnodes());
+    /** The voters, as a ring is made of them. */
+    public RingMembers ringMembers() {
+        return new RingMembers(ids());
     }
 
     /** The keys of which the voter is a replica. */
     public KeyRanges rangesOf(Voter voter, Placement placement) {
-        return has(voter) ? KeyRanges.of(ring(placement), voter.id(), placement.n()) : KeyRanges.NONE;
+        return has(voter) ? placement.rangesOf(voter.id(), ringMembers()) : KeyRanges.NONE;
     }
 
     /**

@@ -42,7 +42,7 @@ final class ClusterJson {
     static byte[] ring(ClusterView view) {
         return JsonBytes.line(json -> {
             json.writeNumberField("epoch", view.ring().epoch());
-            json.writeNumberField("vnodes", view.ring().vnodes());
+            json.writeNumberField("vnodes", view.ring().placement().vnodes());
             json.writeObjectFieldStart("shares");
             for (Map.Entry<String, Double> share : view.ring().shares().entrySet()) {
                 json.writeNumberField(share.getKey(), share.getValue());

@@ -11,7 +11,6 @@ import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.request.RequestRules;
-import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.function.Predicate;
 
@@ -21,8 +20,6 @@ final class TransferRoutes {
     private final KvorumConfig config;
     private final PeerGate gate;
     private final ReadGate readGate;
-    private final int vnodes;
-    private final int n;
 
     /** @param readGate what this node holds for sure */
     TransferRoutes(NodeBus bus, KvorumConfig config, PeerGate gate, ReadGate readGate) {
@@ -30,8 +27,6 @@ final class TransferRoutes {
         this.config = config;
         this.gate = gate;
         this.readGate = readGate;
-        this.vnodes = config.cluster().vnodes();
-        this.n = config.quorum().n();
     }
 
     /** One page, which ends with how to ask for the next; see {@link TransferCodec}. */
@@ -56,16 +51,9 @@ final class TransferRoutes {
                     FailureCode.NOT_READY,
                     "The node has just started and does not know yet whether it holds all that it should give");
         }
-        Predicate<String> wanted = asked.cursor() == null ? wanted(asked.request()) : null;
+        Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(config.placement())::contains : null;
         long wait = exchange.waitMillis(deadline);
         return bus.ask(new NextSlice(wanted, 0, false, asked.cursor()), wait)
                 .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
-    }
-
-    private Predicate<String> wanted(TransferRequest request) {
-        Ring members = Ring.of(0, request.members(), vnodes);
-        Ring held = Ring.of(0, request.held(), vnodes);
-        return key -> members.preferenceList(key, n).contains(request.node())
-                && !held.preferenceList(key, n).contains(request.node());
     }
 }

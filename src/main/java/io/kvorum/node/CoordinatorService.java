@@ -128,7 +128,7 @@ public final class CoordinatorService {
         this.ports = ports;
         this.listeners = listeners;
         membership = new Membership(
-                starting.topology(), config.cluster().vnodes(), topology -> storage.save(StateFile.TOPOLOGY, topology));
+                starting.topology(), config.placement(), topology -> storage.save(StateFile.TOPOLOGY, topology));
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
         incarnations = incarnations(settings);
         levelWatch = new LevelWatch(
@@ -161,8 +161,8 @@ public final class CoordinatorService {
         requests = new RequestService(coordinator, proposer, startup, levelWatch, clocks, replication);
         introduction = new Introduction(config.cluster().join(), peers);
         views = new ClusterViews(config, membership, peers, ports.clock());
-        transfer = new RangeTransfer(
-                settings, config.cluster().vnodes(), starting.settled(), view.readGate(), transferPorts());
+        transfer =
+                new RangeTransfer(settings, config.placement(), starting.settled(), view.readGate(), transferPorts());
         reservedKeys = reservedKeys(settings, replication);
         ownEntry = new LocalMember(
                 new Member(config.node().id(), address),

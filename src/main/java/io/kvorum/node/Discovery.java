@@ -92,7 +92,7 @@ public final class Discovery {
         view.show(stored.levels());
         view.show(stored.lives());
         if (stored.topology() == null) {
-            view.show(Layout.of(Topology.NONE, config.cluster().vnodes()));
+            view.show(Layout.of(Topology.NONE, config.placement()));
         }
         return new Discovery(
                 arrival,

@@ -17,7 +17,9 @@ import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.ListJson;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.MemorySettings;
@@ -87,7 +89,7 @@ final class ListWarmup {
         // A list of one node that answers at once needs no peers, timers, hints or rounds.
         ReplicationPorts ports = new ReplicationPorts(
                 new ClusterReplicas(NODE, storage, null, null), clock, (millis, task) -> () -> {}, null);
-        Ring ring = Ring.of(1, List.of(NODE), 1);
+        Ring ring = new Placement(1, 1).ring(1, new RingMembers(List.of(NODE)));
         Coordinator coordinator =
                 new Coordinator(alone, ports, () -> ring, null, null, new LargeReads(alone.readBytes()));
         byte[] json = null;

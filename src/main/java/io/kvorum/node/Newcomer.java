@@ -49,8 +49,7 @@ final class Newcomer {
         Instant now = Instant.ofEpochMilli(clock.wallMillis());
         List<MemberView> members =
                 configured.members().stream().map(member -> view(member, now)).toList();
-        Ring ring = Ring.of(
-                configured.epoch(), configured.memberIds(), config.cluster().vnodes());
+        Ring ring = config.placement().ring(configured.epoch(), configured.ringMembers());
         return new ClusterView(
                 config.cluster().name(),
                 configured,

@@ -18,6 +18,7 @@ import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.storage.Appended;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.version.Dot;
@@ -171,7 +172,7 @@ final class OwnStorage {
     /** Lists this node's keys; fails while it may answer reads of none. */
     Future<HeldKeys> keys(KeysRequest request, long deadlineNanos) {
         // Asked before the keys are: what arrives meanwhile makes it no less true.
-        List<String> among;
+        RingMembers among;
         try {
             among = readGate.heldAmong();
         } catch (KvorumException refusal) {

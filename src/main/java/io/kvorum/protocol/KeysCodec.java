@@ -12,6 +12,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.request.ListedValue;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.version.Expiry;
@@ -86,7 +87,7 @@ public final class KeysCodec {
             }
             if (held.among() != null) {
                 json.writeArrayFieldStart("among");
-                for (String node : held.among()) {
+                for (String node : held.among().ids()) {
                     json.writeString(node);
                 }
                 json.writeEndArray();
@@ -129,14 +130,14 @@ public final class KeysCodec {
         try (JsonParser json = JsonShape.parser("The answer", body)) {
             require(json.nextToken() == JsonToken.START_OBJECT);
             String upTo = null;
-            List<String> among = null;
+            RingMembers among = null;
             List<ListedKey> keys = null;
             while (json.nextToken() != JsonToken.END_OBJECT) {
                 String member = json.currentName();
                 json.nextToken();
                 switch (member) {
                     case "upTo" -> upTo = text(json);
-                    case "among" -> among = list(json, KeysCodec::text);
+                    case "among" -> among = new RingMembers(list(json, KeysCodec::text));
                     case "keys" -> keys = list(json, KeysCodec::key);
                     default -> json.skipChildren();
                 }

@@ -11,6 +11,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.json.Utf8;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -68,8 +69,8 @@ public final class TransferCodec {
     public static byte[] encodeRequest(TransferRequest request, String cursor) {
         JsonObject json = new JsonObject()
                 .put("node", request.node())
-                .put("members", String.join(",", request.members()))
-                .put("held", String.join(",", request.held()))
+                .put("members", String.join(",", request.members().ids()))
+                .put("held", String.join(",", request.held().ids()))
                 .put("since", request.since());
         if (cursor != null) {
             json.put("cursor", cursor);
@@ -89,8 +90,8 @@ public final class TransferCodec {
             return new Asked(
                     new TransferRequest(
                             fields.text("node"),
-                            ids(fields.text("members")),
-                            ids(fields.text("held")),
+                            members(fields.text("members")),
+                            members(fields.text("held")),
                             epoch(fields.number("since"))),
                     fields.text("cursor"));
         } catch (IllegalArgumentException e) {
@@ -106,9 +107,9 @@ public final class TransferCodec {
     }
 
     /** Rings will be made of them, which take memory for each: no more ids than a cluster may have. */
-    private static List<String> ids(String joined) {
+    private static RingMembers members(String joined) {
         if (joined == null || joined.isEmpty()) {
-            return List.of();
+            return RingMembers.NONE;
         }
         String[] ids = joined.split(",", Topology.MAX_MEMBERS + 1);
         if (ids.length > Topology.MAX_MEMBERS) {
@@ -117,7 +118,7 @@ public final class TransferCodec {
         for (String id : ids) {
             Member.requireId(id);
         }
-        return List.of(ids);
+        return new RingMembers(List.of(ids));
     }
 
     /**

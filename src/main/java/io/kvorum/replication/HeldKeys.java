@@ -1,7 +1,7 @@
 package io.kvorum.replication;
 
+import io.kvorum.ring.RingMembers;
 import io.kvorum.storage.table.KeyPage;
-import java.util.List;
 
 /**
  * A page of the keys that one node holds.
@@ -9,4 +9,4 @@ import java.util.List;
  * @param among while the node receives key ranges: the nodes of the ring by which it is known to hold its keys. What it says of
  *     other keys does not count. Null when it holds all that it should
  */
-public record HeldKeys(KeyPage page, List<String> among) {}
+public record HeldKeys(KeyPage page, RingMembers among) {}

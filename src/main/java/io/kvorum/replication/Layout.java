@@ -1,6 +1,7 @@
 package io.kvorum.replication;
 
 import io.kvorum.cluster.Topology;
+import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 
 /**
@@ -8,12 +9,8 @@ import io.kvorum.ring.Ring;
  * for that of the next.
  */
 public record Layout(Topology topology, Ring ring) {
-    /**
-     * Makes the ring of a topology.
-     *
-     * @param vnodes tokens a node
-     */
-    public static Layout of(Topology topology, int vnodes) {
-        return new Layout(topology, Ring.of(topology.epoch(), topology.memberIds(), vnodes));
+    /** Makes the ring of a topology. */
+    public static Layout of(Topology topology, Placement placement) {
+        return new Layout(topology, placement.ring(topology.epoch(), topology.ringMembers()));
     }
 }

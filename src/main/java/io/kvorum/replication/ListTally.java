@@ -77,7 +77,7 @@ final class ListTally {
     /** This node answered; its first answer counts. */
     void answered(String node, HeldKeys said) {
         if (sources.putIfAbsent(node, new Source(said)) == null) {
-            holding.put(node, said.among() == null ? ring : Ring.of(ring.epoch(), said.among(), ring.vnodes()));
+            holding.put(node, said.among() == null ? ring : ring.placement().ring(ring.epoch(), said.among()));
         }
     }
 

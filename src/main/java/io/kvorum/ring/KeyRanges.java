@@ -22,7 +22,7 @@ public final class KeyRanges {
     }
 
     /** The keys of which the node is one of {@code n} replicas. */
-    public static KeyRanges of(Ring ring, String node, int n) {
+    static KeyRanges of(Ring ring, String node, int n) {
         long[] starts = LongStream.concat(
                         LongStream.of(0, KeyHash.POSITIONS),
                         ring.tokens().stream().mapToLong(token -> token.position() + 1))
@@ -70,6 +70,15 @@ public final class KeyRanges {
 
     public boolean isEmpty() {
         return borders.length == 0;
+    }
+
+    /** Of all positions, 0 to 1. */
+    public double share() {
+        long positions = 0;
+        for (int i = 0; i < borders.length; i += 2) {
+            positions += borders[i + 1] - borders[i];
+        }
+        return (double) positions / KeyHash.POSITIONS;
     }
 
     public boolean contains(String key) {

@@ -2,26 +2,24 @@ package io.kvorum.ring;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The places of all nodes on the ring, as of one epoch of the topology. The replicas of a key are the first distinct
- * nodes clockwise from its hash. Immutable; callable from any thread.
+ * nodes clockwise from its hash. Made by {@link Placement#ring}. Immutable; callable from any thread.
  */
 public final class Ring {
     /** Tokens a node has unless configured otherwise: evens the load out to about 10%. */
     public static final int DEFAULT_VNODES = 150;
 
     private final long epoch;
-    private final int vnodes;
-    private final List<String> nodes;
+    private final Placement placement;
+    private final RingMembers members;
     private final List<Token> tokens;
     private final long[] positions;
 
@@ -31,34 +29,27 @@ public final class Ring {
      */
     private volatile PreferenceList[][] tables;
 
-    private Ring(long epoch, int vnodes, List<String> nodes, List<Token> tokens) {
+    Ring(long epoch, Placement placement, RingMembers members) {
         this.epoch = epoch;
-        this.vnodes = vnodes;
-        this.nodes = nodes;
-        this.tokens = tokens;
+        this.placement = placement;
+        this.members = members;
+        this.tokens = tokensOf(members, placement.vnodes());
         this.positions = tokens.stream().mapToLong(Token::position).toArray();
-        this.tables = new PreferenceList[nodes.size() + 1][];
+        this.tables = new PreferenceList[members.size() + 1][];
     }
 
-    /**
-     * The ring of these nodes; the same for the same ids, whatever their order.
-     *
-     * @param epoch the topology's epoch
-     * @param vnodes tokens a node, at least 1
-     */
-    public static Ring of(long epoch, Collection<String> nodeIds, int vnodes) {
+    private static List<Token> tokensOf(RingMembers members, int vnodes) {
         if (vnodes < 1) {
             throw new IllegalArgumentException("A node needs at least 1 token, found " + vnodes);
         }
-        List<String> nodes = List.copyOf(new TreeSet<>(nodeIds));
-        List<Token> tokens = new ArrayList<>(nodes.size() * vnodes);
-        for (String node : nodes) {
+        List<Token> tokens = new ArrayList<>(members.size() * vnodes);
+        for (String node : members.ids()) {
             for (int i = 0; i < vnodes; i++) {
                 tokens.add(Token.of(node, i));
             }
         }
         Collections.sort(tokens);
-        return new Ring(epoch, vnodes, nodes, List.copyOf(tokens));
+        return List.copyOf(tokens);
     }
 
     /** The epoch of the topology that this ring was made from. */
@@ -66,9 +57,13 @@ public final class Ring {
         return epoch;
     }
 
-    /** Tokens a node. */
-    public int vnodes() {
-        return vnodes;
+    /** What made this ring. */
+    public Placement placement() {
+        return placement;
+    }
+
+    public RingMembers members() {
+        return members;
     }
 
     /** All tokens around the ring, lowest position first; unmodifiable. */
@@ -78,7 +73,7 @@ public final class Ring {
 
     /** All node ids, sorted; unmodifiable. */
     public List<String> nodes() {
-        return nodes;
+        return members.ids();
     }
 
     /**
@@ -98,7 +93,7 @@ public final class Ring {
         if (positions.length == 0) {
             return PreferenceList.EMPTY;
         }
-        int count = Math.min(n, nodes.size());
+        int count = Math.min(n, members.size());
         PreferenceList[] table = tables[count];
         if (table == null) {
             table = tableFor(count);
@@ -145,7 +140,7 @@ public final class Ring {
      */
     public Map<String, Double> shares() {
         Map<String, Long> owned = new TreeMap<>();
-        nodes.forEach(node -> owned.put(node, 0L));
+        nodes().forEach(node -> owned.put(node, 0L));
         for (int i = 0; i < positions.length; i++) {
             owned.merge(tokens.get(i).node(), width(i), Long::sum);
         }
@@ -176,6 +171,6 @@ public final class Ring {
 
     @Override
     public String toString() {
-        return "ring of " + nodes + " at epoch " + epoch;
+        return "ring of " + nodes() + " at epoch " + epoch;
     }
 }

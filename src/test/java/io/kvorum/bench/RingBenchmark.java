@@ -2,6 +2,7 @@ package io.kvorum.bench;
 
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
+import io.kvorum.testing.Rings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -38,7 +39,7 @@ public class RingBenchmark {
     @Setup
     public void make() {
         List<String> ids = IntStream.range(0, nodes).mapToObj(i -> "node" + i).toList();
-        ring = Ring.of(1, ids, Ring.DEFAULT_VNODES);
+        ring = Rings.of(1, ids, Ring.DEFAULT_VNODES);
         for (int i = 0; i < KEYS; i++) {
             keys[i] = "user:" + (1_000_000 + i);
         }

@@ -13,6 +13,8 @@ import io.kvorum.protocol.TransferCodec;
 import io.kvorum.protocol.TransferCodec.Asked;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.ring.RingMembers;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -42,10 +44,12 @@ class TransferFuzzTest {
 
         private final Changes changes = new Changes(List.of(
                 TransferCodec.encodeRequest(
-                        new TransferRequest("node4", List.of("node1", "node2", "node4"), List.of(), 3), null),
-                TransferCodec.encodeRequest(new TransferRequest("n", List.of("n"), List.of("n.-_x"), 0), "7-1"),
+                        new TransferRequest("node4", Rings.members("node1", "node2", "node4"), Rings.members(), 3),
+                        null),
                 TransferCodec.encodeRequest(
-                        new TransferRequest("n".repeat(64), List.of(), List.of("0"), Long.MAX_VALUE), "")));
+                        new TransferRequest("n", Rings.members("n"), Rings.members("n.-_x"), 0), "7-1"),
+                TransferCodec.encodeRequest(
+                        new TransferRequest("n".repeat(64), Rings.members(), Rings.members("0"), Long.MAX_VALUE), "")));
 
         @Override
         public Input input(Dice dice) {
@@ -96,7 +100,8 @@ class TransferFuzzTest {
             return node == null || !isId(node) || members == null || held == null || !epoch
                     ? null
                     : new Asked(
-                            new TransferRequest(node, members, held, since.longValue()),
+                            new TransferRequest(
+                                    node, new RingMembers(members), new RingMembers(held), since.longValue()),
                             JsonOracle.text(object, "cursor"));
         }
 

@@ -30,6 +30,7 @@ import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.RawHttp;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Sibling;
@@ -246,7 +247,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                         member.id().equals(NODE),
                         member.id().equals(NODE) ? Instant.parse("2026-01-02T03:04:05Z") : null))
                 .toList();
-        Ring ring = Ring.of(topology.epoch(), topology.memberIds(), 150);
+        Ring ring = Rings.of(topology.epoch(), topology.memberIds(), 150);
         return new ClusterView("kvorum", topology, members, ring, 3);
     }
 

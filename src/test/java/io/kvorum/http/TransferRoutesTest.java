@@ -20,6 +20,7 @@ import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -58,7 +59,7 @@ class TransferRoutesTest {
                 () -> lives,
                 () -> ForgottenLevels.first("node1"),
                 () -> HealthSource.Status.UP);
-        TransferRequest request = new TransferRequest("node2", List.of("node1", "node2"), List.of(), 0);
+        TransferRequest request = new TransferRequest("node2", Rings.members("node1", "node2"), Rings.members(), 0);
         Map<String, String> headers =
                 Map.of(InternalHeaders.CLUSTER, CONFIG.cluster().name(), InternalHeaders.NODE, "node2");
         return node.answer(new Wire.Call(

@@ -26,6 +26,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.testing.Threads;
@@ -103,7 +104,7 @@ class NodeThreadsTest {
             Topology initial = Topology.initial(List.of(new Member("node0", "127.0.0.1:1")));
             SeededEntropy entropy = new SeededEntropy(1);
             ReadGate readGate = new ReadGate("node0", 1);
-            membership = new Membership(initial, 1, topology -> Future.succeededFuture());
+            membership = new Membership(initial, Rings.placement(1), topology -> Future.succeededFuture());
             IncarnationWatch lifeWatch = new IncarnationWatch(
                     "node0", initial, Lives.of(Life.first(entropy)), 1, new NoStore(), entropy, readGate, life -> {});
             peers = new Peers(

@@ -19,6 +19,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
@@ -43,7 +44,7 @@ class PeersTest {
     /** What saving a member list comes to. */
     private Future<Void> saving = Future.succeededFuture();
 
-    private final Membership membership = new Membership(own, 8, saved -> saving);
+    private final Membership membership = new Membership(own, Rings.placement(8), saved -> saving);
     /** What the source goes by. */
     private Topology theirs = own;
     /** Who answers at its address. */
@@ -83,7 +84,10 @@ class PeersTest {
     }
 
     private Future<TransferPage> transfer() {
-        return peers().transfer(SOURCE, new TransferRequest(SELF.id(), List.of("node1", "node2"), List.of(), 0), null);
+        return peers().transfer(
+                        SOURCE,
+                        new TransferRequest(SELF.id(), Rings.members("node1", "node2"), Rings.members(), 0),
+                        null);
     }
 
     private Peers peers() {

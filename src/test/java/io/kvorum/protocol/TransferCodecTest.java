@@ -11,13 +11,15 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,7 +59,7 @@ class TransferCodecTest {
 
     @Test
     void requests_are_read_as_they_were_written() {
-        TransferRequest request = new TransferRequest("node4", List.of("node1", "node4"), List.of(), 7);
+        TransferRequest request = new TransferRequest("node4", Rings.members("node1", "node4"), Rings.members(), 7);
         assertThat(TransferCodec.decodeRequest(TransferCodec.encodeRequest(request, null)))
                 .isEqualTo(new TransferCodec.Asked(request, null));
         assertThat(TransferCodec.decodeRequest(TransferCodec.encodeRequest(request, "1-2")))
@@ -103,8 +105,9 @@ class TransferCodecTest {
     /** Of half a million empty ids, rings of many gigabytes would be made. */
     @Test
     void a_request_names_nodes_and_no_more_than_a_cluster_has() {
-        String most = String.join(",", Collections.nCopies(Topology.MAX_MEMBERS, "n"));
-        assertThat(asked("node4", most, most).request().members()).hasSize(Topology.MAX_MEMBERS);
+        String most =
+                IntStream.range(0, Topology.MAX_MEMBERS).mapToObj(i -> "n" + i).collect(Collectors.joining(","));
+        assertThat(asked("node4", most, most).request().members().ids()).hasSize(Topology.MAX_MEMBERS);
         assertThatThrownBy(() -> asked("node4", most + ",n", "")).hasMessageContaining("at most 1024 ids");
         assertThatThrownBy(() -> asked("node4", "n", most + ",n")).hasMessageContaining("at most 1024 ids");
         assertThatThrownBy(() -> asked("node4", ",".repeat(500), "")).hasMessageContaining("A node id");

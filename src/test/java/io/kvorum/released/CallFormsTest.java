@@ -42,6 +42,7 @@ import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Requests;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.MalformedRecordException;
@@ -94,7 +95,7 @@ class CallFormsTest {
                     return Future.failedFuture("nobody is there");
                 },
                 new PeerSettings("node1", "kv1:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000),
-                new Membership(members, 8, saved -> Future.succeededFuture()),
+                new Membership(members, Rings.placement(8), saved -> Future.succeededFuture()),
                 watch,
                 ForgottenLevels.watch("node1", members),
                 new ManualClock(),
@@ -189,7 +190,8 @@ class CallFormsTest {
 
     @Test
     void key_ranges() throws MalformedRecordException {
-        TransferRequest asked = new TransferRequest("node4", List.of("node1", "node4"), List.of("node1"), 4);
+        TransferRequest asked =
+                new TransferRequest("node4", Rings.members("node1", "node4"), Rings.members("node1"), 4);
         String request =
                 "{\"node\":\"node4\",\"members\":\"node1,node4\",\"held\":\"node1\",\"since\":4,\"cursor\":\"7-1\"}";
         assertThat(text(TransferCodec.encodeRequest(asked, "7-1"))).isEqualTo(request);

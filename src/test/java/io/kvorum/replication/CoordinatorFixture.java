@@ -15,6 +15,7 @@ import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
@@ -42,7 +43,7 @@ public final class CoordinatorFixture {
 
     private CoordinatorFixture(
             String self, QuorumSpec spec, ConflictPolicy policy, RepairMode repair, List<String> members, String key) {
-        this.ring = Ring.of(1, members, Ring.DEFAULT_VNODES);
+        this.ring = Rings.of(1, members, Ring.DEFAULT_VNODES);
         this.key = key;
         ReplicationSettings settings = new ReplicationSettings(
                 self, spec, policy, repair, PEER_TIMEOUT, 100, () -> READ_BYTES, Retention.FOR_EVER);
@@ -60,7 +61,7 @@ public final class CoordinatorFixture {
 
     static CoordinatorFixture of(int n, int w, int r, RepairMode repair) {
         List<String> members = List.of("node1", "node2", "node3");
-        String key = Keys.heldBy(Ring.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
+        String key = Keys.heldBy(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
         return new CoordinatorFixture("node1", new QuorumSpec(n, w, r), repair, members, key);
     }
 
@@ -78,7 +79,7 @@ public final class CoordinatorFixture {
     /** A coordinator, node4, of a key that node1, node2, node3 hold, in this order. */
     static CoordinatorFixture outsider() {
         List<String> members = List.of("node1", "node2", "node3", "node4");
-        String key = Keys.heldBy(Ring.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
+        String key = Keys.heldBy(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
         return new CoordinatorFixture("node4", new QuorumSpec(3, 2, 2), RepairMode.ASYNC, members, key);
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.replication.repair.RecordWalk;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
@@ -35,7 +36,7 @@ public final class InstantReplicas implements Replicas {
     public int lists;
 
     /** While a node receives key ranges: the nodes among which it holds its keys. */
-    public final Map<String, List<String>> among = new HashMap<>();
+    public final Map<String, RingMembers> among = new HashMap<>();
 
     public String refusing = "node2";
     public String refusedKey;

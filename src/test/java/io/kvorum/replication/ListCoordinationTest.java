@@ -13,6 +13,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -26,7 +27,7 @@ class ListCoordinationTest {
     private final VirtualTime time = new VirtualTime();
     private final InstantReplicas replicas = new InstantReplicas("node1", "node2", "node3");
     private final List<String> read = new ArrayList<>();
-    private Ring ring = Ring.of(1, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
+    private Ring ring = Rings.of(1, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
     private final Coordinator coordinator = new Coordinator(
             new ReplicationSettings(
                     "node1",
@@ -140,7 +141,7 @@ class ListCoordinationTest {
     void a_page_begins_anew_when_the_members_change_meanwhile() {
         Record old = put("k", "v");
         replicas.put("node2", Versions.after(old, "node2@1", 2_000, "newer"));
-        Ring after = Ring.of(2, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
+        Ring after = Rings.of(2, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
         replicas.atEachFetch = key -> ring = after;
 
         assertThat(keys(coordinator.list(new ListRequest(RequestOptions.NONE, null, 9, time.nanosIn(2_000)))))

@@ -9,6 +9,7 @@ import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.testing.Keys;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ class ListTallyTest {
     private static final Ring FIVE = ring("node1", "node2", "node3", "node4", "node5");
 
     private static Ring ring(String... nodes) {
-        return Ring.of(1, List.of(nodes), Ring.DEFAULT_VNODES);
+        return Rings.of(1, List.of(nodes), Ring.DEFAULT_VNODES);
     }
 
     private static ListedKey key(String key, long dots) {
@@ -107,7 +108,7 @@ class ListTallyTest {
         ListTally tally = ofThree();
         tally.answered("node1", held(null));
         assertThat(tally.isMetAllTheSame()).isFalse();
-        tally.answered("node2", new HeldKeys(new KeyPage(List.of(), null), List.of("node1", "node2")));
+        tally.answered("node2", new HeldKeys(new KeyPage(List.of(), null), Rings.members("node1", "node2")));
         assertThat(tally.isMet()).isFalse();
         assertThat(tally.isMetAllTheSame()).isTrue();
     }
@@ -115,7 +116,7 @@ class ListTallyTest {
     @Test
     void who_still_receives_ranges_counts_only_for_the_keys_that_it_had_before() {
         String kept = Keys.heldBy(FIVE, "node1", "node2", "node3");
-        HeldKeys receiving = new HeldKeys(new KeyPage(List.of(), null), List.of());
+        HeldKeys receiving = new HeldKeys(new KeyPage(List.of(), null), Rings.members());
         ListTally tally = new ListTally("node1", FIVE, 3, 2);
         tally.answered("node1", receiving);
         for (String node : List.of("node2", "node3", "node4")) {

@@ -13,6 +13,7 @@ import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.NoRounds;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** A key whose replicas are node1, node2, node3 becomes one of node4, node1, node2 while a request is under way. */
 class MovedReplicasTest {
-    private final Ring before = Ring.of(1, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
-    private final Ring after = Ring.of(2, List.of("node1", "node2", "node3", "node4"), Ring.DEFAULT_VNODES);
+    private final Ring before = Rings.of(1, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
+    private final Ring after = Rings.of(2, List.of("node1", "node2", "node3", "node4"), Ring.DEFAULT_VNODES);
     private final String key = key();
     private final VirtualTime time = new VirtualTime();
     private final ManualReplicas replicas = new ManualReplicas();

@@ -3,6 +3,7 @@ package io.kvorum.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class KeyRangesTest {
     void sets_agree_with_the_ring_key_by_key() {
         Seeds.forEach(30, (random, run) -> {
             List<String> nodes = List.of("a" + random.nextInt(), "b" + random.nextInt(), "c", "d");
-            Ring ring = Ring.of(1, nodes, 1 + random.nextInt(8));
+            Ring ring = Rings.of(1, nodes, 1 + random.nextInt(8));
             int n = 1 + random.nextInt(4);
             List<KeyRanges> all =
                     nodes.stream().map(node -> KeyRanges.of(ring, node, n)).toList();
@@ -35,7 +36,7 @@ class KeyRangesTest {
 
     @Test
     void position_of_a_token_belongs_to_its_node() {
-        Ring ring = Ring.of(1, List.of("a", "b"), 1);
+        Ring ring = Rings.of(1, List.of("a", "b"), 1);
         Token first = ring.tokens().get(0);
         Token second = ring.tokens().get(1);
         assertThat(KeyRanges.of(ring, second.node(), 1))

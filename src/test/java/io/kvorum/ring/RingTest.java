@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,8 +41,8 @@ class RingTest {
 
     @Test
     void load_deviates_by_about_a_tenth_with_150_tokens_and_far_more_with_one() {
-        Ring many = Ring.of(1, nodes(10), Ring.DEFAULT_VNODES);
-        Ring one = Ring.of(1, nodes(10), 1);
+        Ring many = Rings.of(1, nodes(10), Ring.DEFAULT_VNODES);
+        Ring one = Rings.of(1, nodes(10), 1);
         Seeds.forEach(5, (random, i) -> {
             List<String> keys = keys(random, 50_000);
             assertThat(deviation(many, keys)).isBetween(0.05, 0.12);
@@ -59,8 +60,8 @@ class RingTest {
             for (int i = 0; i < clusters; i++) {
                 String prefix = "n" + random.nextInt(1_000_000) + "-";
                 List<String> ids = nodes(10).stream().map(id -> prefix + id).toList();
-                many += deviation(Ring.of(1, ids, Ring.DEFAULT_VNODES), keys) / clusters;
-                one += deviation(Ring.of(1, ids, 1), keys) / clusters;
+                many += deviation(Rings.of(1, ids, Ring.DEFAULT_VNODES), keys) / clusters;
+                one += deviation(Rings.of(1, ids, 1), keys) / clusters;
             }
             assertThat(many).isBetween(0.06, 0.11);
             assertThat(one).isBetween(0.6, 1.3);
@@ -69,8 +70,8 @@ class RingTest {
 
     @Test
     void an_eleventh_node_takes_an_eleventh_of_the_keys_and_moves_none_between_the_others() {
-        Ring ten = Ring.of(1, nodes(10), Ring.DEFAULT_VNODES);
-        Ring eleven = Ring.of(2, nodes(11), Ring.DEFAULT_VNODES);
+        Ring ten = Rings.of(1, nodes(10), Ring.DEFAULT_VNODES);
+        Ring eleven = Rings.of(2, nodes(11), Ring.DEFAULT_VNODES);
         Seeds.forEach(3, (random, i) -> {
             List<String> keys = keys(random, 50_000);
             int moved = 0;
@@ -88,8 +89,8 @@ class RingTest {
 
     @Test
     void a_node_that_leaves_changes_no_order_among_the_others() {
-        Ring all = Ring.of(1, nodes(6), 50);
-        Ring fewer = Ring.of(2, nodes(5), 50);
+        Ring all = Rings.of(1, nodes(6), 50);
+        Ring fewer = Rings.of(2, nodes(5), 50);
         Seeds.forEach(2000, (random, i) -> {
             String key = "key-" + random.nextLong();
             List<String> before = new ArrayList<>(all.preferenceList(key, 6).nodes());
@@ -104,18 +105,18 @@ class RingTest {
             List<String> ids = new ArrayList<>(nodes(7));
             Collections.shuffle(ids, random);
             ids.add(ids.get(0));
-            Ring ring = Ring.of(3, ids, 20);
-            assertThat(ring.tokens()).isEqualTo(Ring.of(3, nodes(7), 20).tokens());
+            Ring ring = Rings.of(3, ids, 20);
+            assertThat(ring.tokens()).isEqualTo(Rings.of(3, nodes(7), 20).tokens());
             assertThat(ring.nodes()).isEqualTo(nodes(7));
             assertThat(ring.epoch()).isEqualTo(3);
-            assertThat(ring.vnodes()).isEqualTo(20);
+            assertThat(ring.placement().vnodes()).isEqualTo(20);
         });
     }
 
     /** Golden: what every release must answer, or a mixed cluster disagrees on owners. */
     @Test
     void the_replicas_of_a_key_stay_the_same() {
-        Ring ring = Ring.of(1, nodes(5), Ring.DEFAULT_VNODES);
+        Ring ring = Rings.of(1, nodes(5), Ring.DEFAULT_VNODES);
         assertThat(ring.preferenceList("hello", 3).nodes()).containsExactly("node4", "node1", "node3");
         assertThat(ring.preferenceList("", 3).nodes()).containsExactly("node5", "node1", "node4");
         assertThat(ring.preferenceList("😀", 3).nodes()).containsExactly("node2", "node1", "node3");
@@ -126,7 +127,7 @@ class RingTest {
     @Test
     void preference_lists_hold_the_first_distinct_nodes_clockwise() {
         Seeds.forEach(1000, (random, i) -> {
-            Ring ring = Ring.of(1, nodes(1 + random.nextInt(8)), 1 + random.nextInt(20));
+            Ring ring = Rings.of(1, nodes(1 + random.nextInt(8)), 1 + random.nextInt(20));
             String key = "key-" + random.nextLong();
             int n = 1 + random.nextInt(9);
             List<String> expected = walk(ring, KeyHash.hash(key), n);
@@ -148,7 +149,7 @@ class RingTest {
 
     @Test
     void positions_past_the_last_token_belong_to_the_first() {
-        Ring ring = Ring.of(1, nodes(3), 4);
+        Ring ring = Rings.of(1, nodes(3), 4);
         Token first = ring.tokens().get(0);
         Token last = ring.tokens().get(ring.tokens().size() - 1);
         assertThat(ring.at(last.position() + 1, 1).nodes()).containsExactly(first.node());
@@ -169,27 +170,27 @@ class RingTest {
 
     @Test
     void fewer_nodes_than_replicas_means_all_of_them() {
-        Ring ring = Ring.of(1, nodes(2), 10);
+        Ring ring = Rings.of(1, nodes(2), 10);
         assertThat(ring.preferenceList("hello", 3).nodes()).containsExactlyInAnyOrder("node1", "node2");
-        assertThat(Ring.of(1, nodes(1), 10).preferenceList("hello", 3).nodes()).containsExactly("node1");
+        assertThat(Rings.of(1, nodes(1), 10).preferenceList("hello", 3).nodes()).containsExactly("node1");
     }
 
     @Test
     void a_ring_without_nodes_gives_no_replicas() {
-        Ring ring = Ring.of(0, List.of(), 10);
+        Ring ring = Rings.of(0, List.of(), 10);
         assertThat(ring.preferenceList("hello", 3).nodes()).isEmpty();
         assertThat(ring.shares()).isEmpty();
     }
 
     @Test
     void equal_preference_lists_are_one_object() {
-        Ring ring = Ring.of(1, nodes(1), 150);
+        Ring ring = Rings.of(1, nodes(1), 150);
         assertThat(ring.preferenceList("a", 3)).isSameAs(ring.preferenceList("b", 2));
     }
 
     @Test
     void shares_sum_to_one_and_tell_the_load() {
-        Ring ring = Ring.of(1, nodes(5), Ring.DEFAULT_VNODES);
+        Ring ring = Rings.of(1, nodes(5), Ring.DEFAULT_VNODES);
         Map<String, Double> shares = ring.shares();
         assertThat(shares.keySet()).containsExactly("node1", "node2", "node3", "node4", "node5");
         assertThat(shares.values().stream().mapToDouble(share -> share).sum()).isCloseTo(1, within(1e-9));
@@ -202,13 +203,13 @@ class RingTest {
                 assertThat((double) owned / keys.size()).isCloseTo(shares.get(node), within(0.01));
             }
         });
-        assertThat(Ring.of(1, nodes(1), 1).shares()).isEqualTo(Map.of("node1", 1.0));
+        assertThat(Rings.of(1, nodes(1), 1).shares()).isEqualTo(Map.of("node1", 1.0));
     }
 
     @Test
     void nonsense_is_refused() {
-        assertThatThrownBy(() -> Ring.of(1, nodes(1), 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Ring.of(1, nodes(1), 1).preferenceList("a", 0))
+        assertThatThrownBy(() -> Rings.of(1, nodes(1), 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Rings.of(1, nodes(1), 1).preferenceList("a", 0))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Token(-1, "a")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Token(KeyHash.POSITIONS, "a")).isInstanceOf(IllegalArgumentException.class);
@@ -216,7 +217,7 @@ class RingTest {
 
     @Test
     void the_share_without_a_quorum_is_that_of_the_keys_with_too_few_available_replicas() {
-        Ring ring = Ring.of(1, nodes(4), Ring.DEFAULT_VNODES);
+        Ring ring = Rings.of(1, nodes(4), Ring.DEFAULT_VNODES);
         Set<String> available = Set.of("node1", "node2");
         long lacking = IntStream.range(0, 20_000)
                 .filter(i -> !ring.preferenceList("key" + i, 3).nodes().containsAll(available))
@@ -225,6 +226,6 @@ class RingTest {
         assertThat(ring.shareWithoutQuorum(3, 2, available)).isCloseTo(lacking / 20_000.0, within(0.015));
         assertThat(ring.shareWithoutQuorum(3, 1, available)).isZero();
         assertThat(ring.shareWithoutQuorum(3, 3, available)).isOne();
-        assertThat(Ring.of(1, nodes(1), 1).shareWithoutQuorum(3, 2, available)).isOne();
+        assertThat(Rings.of(1, nodes(1), 1).shareWithoutQuorum(3, 2, available)).isOne();
     }
 }

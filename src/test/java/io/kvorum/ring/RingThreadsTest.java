@@ -1,6 +1,7 @@
 package io.kvorum.ring;
 
 import io.kvorum.testing.Interleavings;
+import io.kvorum.testing.Rings;
 import java.util.List;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -18,7 +19,7 @@ class RingThreadsTest {
 
     /** The ring is small, for its tables are made in every try. */
     public static class Operations {
-        private final Ring ring = Ring.of(1, List.of("node1", "node2"), 1);
+        private final Ring ring = Rings.of(1, List.of("node1", "node2"), 1);
 
         @Operation
         public int replicas(

@@ -3,6 +3,7 @@ package io.kvorum.ring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
 import java.util.BitSet;
 import java.util.List;
@@ -25,14 +26,14 @@ class SectionsTest {
 
     @Test
     void all_sections_are_shared_where_every_node_has_every_key() {
-        Ring ring = Ring.of(1, List.of("node1", "node2", "node3"), 150);
+        Ring ring = Rings.of(1, List.of("node1", "node2", "node3"), 150);
         assertThat(Sections.notShared(ring, 3, "node1", "node3").isEmpty()).isTrue();
         assertThat(Sections.notShared(ring, 3, "node1", "node4").cardinality()).isEqualTo(Sections.COUNT);
     }
 
     @Test
     void every_key_of_a_shared_section_has_both_replicas() {
-        Ring ring = Ring.of(1, List.of("node1", "node2", "node3", "node4", "node5"), 150);
+        Ring ring = Rings.of(1, List.of("node1", "node2", "node3", "node4", "node5"), 150);
         BitSet notShared = Sections.notShared(ring, 3, "node2", "node5");
         Seeds.forEach(1, (random, unused) -> {
             int shared = 0;

@@ -22,6 +22,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Ring;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -235,7 +236,7 @@ final class MemberScript {
 
     /** A key that these nodes hold among the first so many. */
     String keyOf(int members, int... replicas) {
-        Ring ring = Ring.of(1, ids(IntStream.rangeClosed(1, members).toArray()), VNODES);
+        Ring ring = Rings.of(1, ids(IntStream.rangeClosed(1, members).toArray()), VNODES);
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> "key" + i)
                 .filter(key -> ring.preferenceList(

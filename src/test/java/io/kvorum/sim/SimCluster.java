@@ -13,6 +13,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Coverage;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.Attribute;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
@@ -138,7 +139,7 @@ final class SimCluster implements SimWire.WireSpy {
 
     /** The nodes that hold the key by this member list, in preference order. */
     List<SimNode> replicas(Topology topology, String key) {
-        Ring ring = Ring.of(topology.epoch(), topology.memberIds(), settings.vnodes());
+        Ring ring = Rings.of(topology.epoch(), topology.memberIds(), settings.vnodes());
         return ring.preferenceList(key, settings.spec().n()).nodes().stream()
                 .map(this::node)
                 .toList();

@@ -8,6 +8,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Coverage;
+import io.kvorum.testing.Rings;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Record;
 import java.util.ArrayList;
@@ -382,7 +383,7 @@ final class Simulation {
     private void compareReplicas() {
         Topology topology = anyMember().process().topology();
         cluster.requireLetGo(topology);
-        Ring ring = Ring.of(topology.epoch(), topology.memberIds(), settings.vnodes());
+        Ring ring = Rings.of(topology.epoch(), topology.memberIds(), settings.vnodes());
         for (String key : cluster.history().keys()) {
             List<String> replicas =
                     ring.preferenceList(key, settings.spec().n()).nodes();

@@ -63,7 +63,7 @@ public final class SimulatedCluster {
         this.policy = policy;
         this.repair = repair;
         this.entropy = entropy;
-        this.ring = Ring.of(1, members, Ring.DEFAULT_VNODES);
+        this.ring = Rings.of(1, members, Ring.DEFAULT_VNODES);
         for (String member : members) {
             nodes.put(member, new Node(new SimulatedStore(member, time.clock(), policy, MAX_SKEW_MILLIS)));
             restart(member);

@@ -15,6 +15,7 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.Redelivery;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Threads;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -42,7 +43,7 @@ class ScrapedStateTest {
     @Test
     void a_topology_that_took_force_is_seen_by_other_threads() throws InterruptedException {
         Topology initial = Topology.initial(List.of(new Member("node1", "127.0.0.1:1")));
-        Membership membership = new Membership(initial, 1, topology -> Future.succeededFuture());
+        Membership membership = new Membership(initial, Rings.placement(1), topology -> Future.succeededFuture());
         long before = initial.epoch();
         Threads.requireSeen(
                 () -> {

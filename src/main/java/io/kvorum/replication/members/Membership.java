@@ -5,6 +5,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
+import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -21,7 +22,7 @@ import java.util.function.UnaryOperator;
  * #topology}.
  */
 public final class Membership {
-    private final int vnodes;
+    private final Placement placement;
     private final TopologyStore store;
     private final List<TopologyListener> listeners = new ArrayList<>();
     private final Queue<Change> waiting = new ArrayDeque<>();
@@ -33,10 +34,10 @@ public final class Membership {
     private record Change(UnaryOperator<Topology> step, Promise<Topology> done) {}
 
     /** @param initial already on disk, or about to be written by the caller */
-    public Membership(Topology initial, int vnodes, TopologyStore store) {
-        this.vnodes = vnodes;
+    public Membership(Topology initial, Placement placement, TopologyStore store) {
+        this.placement = placement;
         this.store = store;
-        this.layout = Layout.of(initial, vnodes);
+        this.layout = Layout.of(initial, placement);
     }
 
     public void addListener(TopologyListener listener) {
@@ -117,7 +118,7 @@ public final class Membership {
 
     private Topology inForce(Topology next) {
         Ring before = ring();
-        layout = Layout.of(next, vnodes);
+        layout = Layout.of(next, placement);
         Ring now = ring();
         RuntimeException broken = null;
         for (TopologyListener listener : listeners) {

@@ -3,11 +3,11 @@ package io.kvorum.replication.transfer;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
+import io.kvorum.ring.RingMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * What a node holds for sure of the key ranges that a topology gives it, and who else may hold the rest.
@@ -19,25 +19,25 @@ import java.util.TreeSet;
  * <p>One that holds nothing for sure was taken in, or lost its data: it asks the members, and whoever left since it came
  * in. Those may be the only ones that have what they were the replicas of.
  *
- * @param held ids of that ring, sorted; empty when the node holds nothing for sure
+ * @param held the nodes of that ring; empty when the node holds nothing for sure
  * @param sources the others that may hold records of the rest, sorted by id
  * @param since whoever left by a change up to this epoch is not among them: what they had is at those who took over
  * @param passedOver what the topologies between gave this node, and it does not ask for any more
  */
-record Holdings(List<String> held, List<Member> sources, long since, SkippedEpochs passedOver) {
+record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpochs passedOver) {
     static Holdings of(String self, Topology settled, Topology current) {
         SortedMap<String, Member> since = new TreeMap<>();
         current.members().forEach(member -> since.put(member.id(), member));
         List<MemberEntry> changed = new ArrayList<>(current.entries());
         changed.removeAll(settled.entries());
-        List<String> held = List.of();
+        RingMembers held = RingMembers.NONE;
         long upTo = 0;
         if (settled.isMember(self) && !cameFromOutside(self, settled, current)) {
             settled.members().forEach(member -> since.putIfAbsent(member.id(), member));
             changed.forEach(entry -> since.putIfAbsent(entry.id(), entry.member()));
-            TreeSet<String> ids = new TreeSet<>(since.keySet());
+            List<String> ids = new ArrayList<>(since.keySet());
             ids.add(self);
-            held = List.copyOf(ids);
+            held = new RingMembers(ids);
             upTo = settled.epoch();
         } else if (current.isMember(self)) {
             long takenIn = entry(current, self).changedAt();

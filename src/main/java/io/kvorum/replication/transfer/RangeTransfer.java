@@ -8,9 +8,9 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
-import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
-import io.kvorum.ring.RingDiff;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  */
 public final class RangeTransfer implements TopologyListener {
     private final ReplicationSettings settings;
-    private final int vnodes;
+    private final Placement placement;
     private final ReadGate readGate;
     private final Ports ports;
     private Topology settled;
@@ -62,9 +62,10 @@ public final class RangeTransfer implements TopologyListener {
             TransferListener listener) {}
 
     /** @param settled as it is on disk */
-    public RangeTransfer(ReplicationSettings settings, int vnodes, Topology settled, ReadGate readGate, Ports ports) {
+    public RangeTransfer(
+            ReplicationSettings settings, Placement placement, Topology settled, ReadGate readGate, Ports ports) {
         this.settings = settings;
-        this.vnodes = vnodes;
+        this.placement = placement;
         this.settled = settled;
         this.current = settled;
         this.readGate = readGate;
@@ -133,18 +134,18 @@ public final class RangeTransfer implements TopologyListener {
         // stays takes over all that the others have, also of keys that it held throughout, and answers them meanwhile.
         boolean unreplaced = now.nodes().size()
                 < Math.min(settings.spec().n(), holdings.held().size());
-        List<String> complete = unreplaced ? List.of() : holdings.held();
-        TransferRequest request = new TransferRequest(settings.self(), now.nodes(), complete, holdings.since());
+        RingMembers complete = unreplaced ? RingMembers.NONE : holdings.held();
+        TransferRequest request = new TransferRequest(settings.self(), now.members(), complete, holdings.since());
         List<MemberEntry> departed =
                 after.entries().stream().filter(entry -> !entry.isMember()).toList();
         boolean isUnderWay = run != null && !run.isReceived();
         if (isUnderWay && run.request().equals(request) && departed.equals(departedBefore)) {
             return;
         }
-        double share = gainedShare(Ring.of(after.epoch(), complete, vnodes), now);
+        double share = request.ranges(placement).share();
         if (share > 0) {
             stop();
-            Ring held = Ring.of(after.epoch(), holdings.held(), vnodes);
+            Ring held = placement.ring(after.epoch(), holdings.held());
             readGate.close(held, hasLost() ? ReadGate.NEVER : settled.epoch());
             // This node may have held such keys before and have removed them. Under the same actor,
             // its next write would replace its own earlier ones, which others still have.
@@ -153,7 +154,7 @@ public final class RangeTransfer implements TopologyListener {
             pull(request, holdings.sources(), share);
         } else {
             // What a finished run still asks for in the background is as good as before while the members are the same.
-            if (run != null && !(run.isReceived() && run.request().members().equals(now.nodes()))) {
+            if (run != null && !(run.isReceived() && run.request().members().equals(now.members()))) {
                 stop();
                 run = null;
             }
@@ -169,17 +170,6 @@ public final class RangeTransfer implements TopologyListener {
         readGate.passOver(SkippedEpochs.byGoing(self, settled, after));
         // A list without this node tells the next start that its data is lost: if the node comes back, it asks for all.
         settle(Holdings.wentLacking(self, settled, after) ? settled.without(self) : after);
-    }
-
-    private double gainedShare(Ring held, Ring now) {
-        long gained = 0;
-        for (RingDiff.Range range :
-                RingDiff.between(held, now, settings.spec().n()).ranges()) {
-            if (range.gained().contains(settings.self())) {
-                gained += range.width();
-            }
-        }
-        return (double) gained / KeyHash.POSITIONS;
     }
 
     private void pull(TransferRequest request, List<Member> sources, double share) {

@@ -3,7 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.ring.Ring;
-import java.util.List;
+import io.kvorum.ring.RingMembers;
 
 /**
  * Keeps a node that is still receiving key ranges from answering reads of them: its "never heard of it" would count
@@ -105,11 +105,11 @@ public final class ReadGate {
      *
      * @throws KvorumException NOT_READY while it may answer reads of no key
      */
-    public List<String> heldAmong() {
+    public RingMembers heldAmong() {
         State now = state;
         if (!now.confirmed) {
             throw unconfirmedRefusal();
         }
-        return now.held == null ? null : now.held.nodes();
+        return now.held == null ? null : now.held.members();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ class LocalMemberTest {
     private static final Member SELF = new Member("node1", "kv1:1");
     private static final Topology TWO = Topology.initial(List.of(SELF, new Member("node2", "kv2:1")));
 
-    private final Membership membership = new Membership(TWO, 8, saved -> Future.succeededFuture());
+    private final Membership membership = new Membership(TWO, Rings.placement(8), saved -> Future.succeededFuture());
     private Map<String, String> attributes = Map.of("level", "2");
     private final LocalMember own = new LocalMember(SELF, () -> attributes, membership);
 

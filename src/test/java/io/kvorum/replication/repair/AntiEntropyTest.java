@@ -14,6 +14,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -34,7 +35,7 @@ class AntiEntropyTest {
     private final VirtualTime time = new VirtualTime();
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3");
-    private Ring ring = Ring.of(1, List.of("node1", "node2", "node3"), 8);
+    private Ring ring = Rings.of(1, List.of("node1", "node2", "node3"), 8);
     private final AntiEntropy antiEntropy = antiEntropy(3);
 
     private AntiEntropy antiEntropy(int n) {
@@ -344,7 +345,7 @@ class AntiEntropyTest {
     @Test
     void node_that_has_left_hands_over_what_it_alone_took_and_keeps_what_it_has() {
         Ring before = ring;
-        ring = Ring.of(2, List.of("node2", "node3"), 8);
+        ring = Rings.of(2, List.of("node2", "node3"), 8);
         Record newer = Versions.after(nodes.held.get("node1").get("key7"), "node2@a", 3_000, "newer");
         nodes.put("node2", newer);
         antiEntropy.start();
@@ -359,7 +360,7 @@ class AntiEntropyTest {
 
     @Test
     void node_that_has_left_hands_over_nothing_old_for_its_tombstone_may_be_gone() {
-        ring = Ring.of(2, List.of("node2", "node3"), 8);
+        ring = Rings.of(2, List.of("node2", "node3"), 8);
         long now = time.clock().wallMillis();
         Record young = Versions.first("young", "node1@a", now, "v");
         nodes.put("node1", young);
@@ -382,7 +383,7 @@ class AntiEntropyTest {
         Ring before = ring;
         antiEntropy.start();
         time.runUntil(() -> !events.all().isEmpty(), A_MINUTE);
-        ring = Ring.of(2, List.of("node2", "node3"), 8);
+        ring = Rings.of(2, List.of("node2", "node3"), 8);
 
         antiEntropy.changed(Topology.initial(List.of(new Member("node2", "host:2"))), before, ring);
         time.advance(A_MINUTE);
@@ -394,7 +395,7 @@ class AntiEntropyTest {
     @Test
     void others_are_due_when_a_member_leaves_for_it_may_have_kept_records_for_them() {
         Ring before = ring;
-        ring = Ring.of(2, List.of("node1", "node3"), 8);
+        ring = Rings.of(2, List.of("node1", "node3"), 8);
         Topology after = Topology.initial(List.of(new Member("node1", "host:1"), new Member("node3", "host:3")));
 
         antiEntropy.changed(after, before, ring);
@@ -405,7 +406,7 @@ class AntiEntropyTest {
 
     @Test
     void member_that_comes_receives_its_ranges_otherwise() {
-        Ring before = Ring.of(0, List.of("node1"), 8);
+        Ring before = Rings.of(0, List.of("node1"), 8);
         Topology after = Topology.initial(List.of(new Member("node1", "host:1"), new Member("node2", "host:2")));
 
         antiEntropy.changed(after, before, ring);

@@ -14,6 +14,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -37,7 +38,7 @@ class CleanupTest {
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3", "node4");
     private final Map<String, Record> own = nodes.held.get("node1");
-    private Ring ring = Ring.of(1, MEMBERS, 8);
+    private Ring ring = Rings.of(1, MEMBERS, 8);
     private final Cleanup cleanup = new Cleanup(
             new ReplicationSettings(
                     "node1",
@@ -129,7 +130,7 @@ class CleanupTest {
 
     @Test
     void nothing_goes_by_a_member_list_that_is_not_in_force_any_more() {
-        Ring next = Ring.of(2, List.of("node1", "node2", "node3"), 8);
+        Ring next = Rings.of(2, List.of("node1", "node2", "node3"), 8);
         nodes.atEachFetch = key -> ring = next;
         cleanup.start();
 
@@ -141,7 +142,7 @@ class CleanupTest {
     @Test
     void what_another_list_gives_away_goes_by_that_list() {
         Ring before = ring;
-        ring = Ring.of(2, List.of("node1", "node2", "node3"), 8);
+        ring = Rings.of(2, List.of("node1", "node2", "node3"), 8);
         cleanup.start();
         time.advance(A_MINUTE);
         assertThat(own).hasSize(KEYS);
@@ -198,7 +199,7 @@ class CleanupTest {
 
     @Test
     void a_node_that_has_left_keeps_what_it_has() {
-        ring = Ring.of(2, List.of("node2", "node3", "node4", "node5"), 8);
+        ring = Rings.of(2, List.of("node2", "node3", "node4", "node5"), 8);
         cleanup.start();
 
         time.advance(A_MINUTE);

@@ -12,6 +12,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -32,7 +33,7 @@ class ForgettingTest {
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3");
     private final Map<String, Record> own = nodes.held.get("node1");
-    private final Ring ring = Ring.of(1, MEMBERS, 8);
+    private final Ring ring = Rings.of(1, MEMBERS, 8);
     private final Forgetting forgetting = new Forgetting(
             new ReplicationSettings(
                     "node1",

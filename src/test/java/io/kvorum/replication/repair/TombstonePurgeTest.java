@@ -13,6 +13,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.replication.repair.PurgeRequest.Tombstone;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -35,7 +36,7 @@ class TombstonePurgeTest {
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3", "node4");
     private final List<String> removals = new ArrayList<>();
-    private Ring ring = Ring.of(1, MEMBERS, 8);
+    private Ring ring = Rings.of(1, MEMBERS, 8);
     private final long deletedMillis = time.clock().wallMillis();
 
     private TombstonePurge purge(Retention retention) {
@@ -166,7 +167,7 @@ class TombstonePurgeTest {
 
     @Test
     void nothing_goes_when_the_members_changed_while_they_were_asked() {
-        nodes.atEachFetch = key -> ring = Ring.of(2, MEMBERS, 8);
+        nodes.atEachFetch = key -> ring = Rings.of(2, MEMBERS, 8);
         purge.start();
 
         time.advance(2 * KEEP_MILLIS);
@@ -179,7 +180,7 @@ class TombstonePurgeTest {
         for (int i = 0; i < 10 * KEYS; i++) {
             nodes.put("node1", Versions.first("more" + i, "node1@a", deletedMillis, null));
         }
-        Ring changed = Ring.of(2, MEMBERS, 8);
+        Ring changed = Rings.of(2, MEMBERS, 8);
         Set<String> asked = new TreeSet<>();
         nodes.atEachFetch = key -> {
             ring = changed;

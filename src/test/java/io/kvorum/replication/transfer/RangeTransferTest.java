@@ -13,6 +13,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -96,7 +97,7 @@ class RangeTransferTest {
                         100,
                         () -> Long.MAX_VALUE,
                         Retention.FOR_EVER),
-                VNODES,
+                Rings.placement(VNODES),
                 settled,
                 readGate,
                 new RangeTransfer.Ports(
@@ -120,7 +121,7 @@ class RangeTransferTest {
     }
 
     private static Ring ring(Topology topology) {
-        return Ring.of(topology.epoch(), topology.memberIds(), VNODES);
+        return Rings.of(topology.epoch(), topology.memberIds(), VNODES);
     }
 
     /** A joiner, alone so far, that was just taken in. */
@@ -463,7 +464,7 @@ class RangeTransferTest {
         transfer.changed(left, ring(cluster), ring(left));
 
         assertThat(events).containsExactly("started [node1, node2] needed 1");
-        assertThat(call("node2").request().held()).isEmpty();
+        assertThat(call("node2").request().held().ids()).isEmpty();
         assertThat(readGate.refusal("any")).isNull();
         assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.RECEIVING);
         assertThat(saved).isEmpty();
@@ -522,7 +523,7 @@ class RangeTransferTest {
         String gained = Keys.heldBy(ring(five), "node5", "node1", "node2");
         transfer.changed(left, ring(five), ring(left));
         assertThat(events).containsExactly("started [node1, node2, node3, node5] needed 3");
-        assertThat(call("node5").request().held()).containsExactly("node1", "node2", "node3", "node4", "node5");
+        assertThat(call("node5").request().held().ids()).containsExactly("node1", "node2", "node3", "node4", "node5");
         assertThat(readGate.refusal(kept)).isNull();
         assertThat(readGate.refusal(gained)).isNotNull();
     }
@@ -657,7 +658,9 @@ class RangeTransferTest {
         calls.clear();
         Topology back = left.join(NODE4);
         transfer.changed(back, ring(left), ring(back));
-        assertThat(calls).hasSize(3).allMatch(call -> call.request().held().isEmpty());
+        assertThat(calls)
+                .hasSize(3)
+                .allMatch(call -> call.request().held().ids().isEmpty());
         assertThat(readGate.isClosed()).isTrue();
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Interleavings;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.Threads;
 import java.util.List;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -31,7 +32,7 @@ class ReadGateThreadsTest {
 
     /** What the coordinator's loop does is one after the other. */
     public static class Operations {
-        private static final Ring OTHERS = Ring.of(1, List.of("node2"), 1);
+        private static final Ring OTHERS = Rings.of(1, List.of("node2"), 1);
 
         private final ReadGate readGate = new ReadGate("node1", 1);
 

@@ -6,6 +6,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,12 +29,13 @@ public final class VoteGate implements Voters {
             KeyRanges lacking) {
         static View of(VoterState state, Ring members) {
             VoterLists lists = state.lists();
-            boolean same = lists.inForce().ids().equals(members.nodes());
+            RingMembers voters = lists.inForce().ringMembers();
+            boolean same = voters.equals(members.members());
             return new View(
                     state,
                     members,
                     lists.id(lists.last()),
-                    same ? members : lists.inForce().ring(state.placement()),
+                    same ? members : state.placement().ring(0, voters),
                     same,
                     lists.inForce().has(state.voter()),
                     state.rights().lacks(lists.last()));
