@@ -17,7 +17,9 @@ tests:
         eval_time: 72m
         exp_alerts: &lost
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: kv1 lacks data that it once held}
+            exp_annotations:
+              summary: kv1 lacks data that it once held
+              runbook: src/docs/runbook.md#a-node-lost-data
       - {alertname: KvorumDataLost, eval_time: 128m, exp_alerts: *lost}
       - {alertname: KvorumDataLost, eval_time: 132m, exp_alerts: []}
       - {alertname: KvorumDataLost, eval_time: 1570m, exp_alerts: []}
@@ -37,7 +39,9 @@ tests:
         eval_time: 92m
         exp_alerts: &heard
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: kv1 lacks data that it once held}
+            exp_annotations:
+              summary: kv1 lacks data that it once held
+              runbook: src/docs/runbook.md#a-node-lost-data
       - {alertname: KvorumDataLost, eval_time: 160m, exp_alerts: []}
       - {alertname: KvorumDataLost, eval_time: 184m, exp_alerts: *heard}
 
@@ -69,12 +73,16 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: kv1 does not answer}
+            exp_annotations:
+              summary: kv1 does not answer
+              runbook: src/docs/runbook.md#a-node-is-down
       - alertname: KvorumPeerUnreachable
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: critical, job: kvorum, instance: kv2, node: node1}
-            exp_annotations: {summary: kv2 does not reach node1}
+            exp_annotations:
+              summary: kv2 does not reach node1
+              runbook: src/docs/runbook.md#a-node-cannot-reach-a-peer
 
   - name: requests that find too few replicas raise the alarm, what clients do wrong does not
     interval: 1m
@@ -98,12 +106,16 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: critical, instance: kv1}
-            exp_annotations: {summary: Reads or writes through kv1 find too few replicas}
+            exp_annotations:
+              summary: Reads or writes through kv1 find too few replicas
+              runbook: src/docs/runbook.md#requests-miss-their-quorum
       - alertname: KvorumRequestsFail
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: critical, instance: kv1}
-            exp_annotations: {summary: kv1 answers clients with 5xx}
+            exp_annotations:
+              summary: kv1 answers clients with 5xx
+              runbook: src/docs/runbook.md#requests-fail-with-5xx
 
   - name: a clock that is wrong, and snapshots that fail
     interval: 1m
@@ -121,12 +133,16 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: "kv1 refuses timestamps: a clock is wrong"}
+            exp_annotations:
+              summary: "kv1 refuses timestamps: a clock is wrong"
+              runbook: src/docs/runbook.md#a-clock-is-wrong
       - alertname: KvorumSnapshotsFail
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1, result: failed}
-            exp_annotations: {summary: "kv1 cannot write snapshots, and its log grows"}
+            exp_annotations:
+              summary: "kv1 cannot write snapshots, and its log grows"
+              runbook: src/docs/runbook.md#snapshots-fail
       - {alertname: KvorumSnapshotsFail, eval_time: 45m, exp_alerts: []}
 
   - name: a clock that differs for longer than it takes to set all of them
@@ -141,7 +157,9 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: The clock of kv1 differs from those of the other members}
+            exp_annotations:
+              summary: The clock of kv1 differs from those of the other members
+              runbook: src/docs/runbook.md#a-clock-is-wrong
       - {alertname: KvorumClockDiffers, eval_time: 8m, exp_alerts: []}
 
   - name: missing voters are told of only where conditional writes are refused
@@ -161,7 +179,9 @@ tests:
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: critical, job: kvorum, instance: kv1}
-            exp_annotations: {summary: "kv1 refuses conditional writes: see kvorum cluster status"}
+            exp_annotations:
+              summary: "kv1 refuses conditional writes: see kvorum cluster status"
+              runbook: src/docs/runbook.md#conditional-writes-are-refused
       - {alertname: KvorumVotersMissing, eval_time: 15m, exp_alerts: []}
 
   - name: a disk and a memory that run out are told of before writes are refused
@@ -188,12 +208,16 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1}
-            exp_annotations: {summary: kv1 has 160MiB left on its disk}
+            exp_annotations:
+              summary: kv1 has 160MiB left on its disk
+              runbook: src/docs/runbook.md#the-disk-is-full
       - alertname: KvorumMemoryLow
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1}
-            exp_annotations: {summary: kv1 has 10MiB of memory left for records}
+            exp_annotations:
+              summary: kv1 has 10MiB of memory left for records
+              runbook: src/docs/runbook.md#memory-is-full
 
   - name: a certificate near its end is told of, and so is a changed file that stays unused
     interval: 1m
@@ -218,16 +242,24 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1, file: tls.certificateFile}
-            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 is about to expire}
+            exp_annotations:
+              summary: A certificate in tls.certificateFile of kv1 is about to expire
+              runbook: src/docs/runbook.md#a-certificate-expires
       - alertname: KvorumCertificateExpires
         eval_time: 12m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1, file: tls.certificateFile}
-            exp_annotations: {summary: A certificate in tls.certificateFile of kv1 is about to expire}
+            exp_annotations:
+              summary: A certificate in tls.certificateFile of kv1 is about to expire
+              runbook: src/docs/runbook.md#a-certificate-expires
           - exp_labels: {severity: warning, job: kvorum, instance: kv2, file: tls.certificateFile}
-            exp_annotations: {summary: A certificate in tls.certificateFile of kv2 is about to expire}
+            exp_annotations:
+              summary: A certificate in tls.certificateFile of kv2 is about to expire
+              runbook: src/docs/runbook.md#a-certificate-expires
       - alertname: KvorumFilesStale
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: warning, job: kvorum, instance: kv1}
-            exp_annotations: {summary: "kv1 cannot use a changed file of certificates, accounts or secrets: see its log"}
+            exp_annotations:
+              summary: "kv1 cannot use a changed file of certificates, accounts or secrets: see its log"
+              runbook: src/docs/runbook.md#a-changed-file-is-not-loaded

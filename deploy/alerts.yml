@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. What to do about each: src/docs/runbook.md.
+# Alerting rules for Prometheus. The annotation "runbook" of each says where in this repository to read what to do.
 #
 #   rule_files: [alerts.yml]
 #   scrape_configs:
@@ -17,6 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
+          runbook: src/docs/runbook.md#a-node-is-down
 
       - alert: KvorumPeerUnreachable
         expr: kvorum_peer_reachable == 0
@@ -24,6 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not reach {{ $labels.node }}"
+          runbook: src/docs/runbook.md#a-node-cannot-reach-a-peer
 
       - alert: KvorumQuorumMissed
         expr: sum by (instance) (rate(kvorum_quorum_requests_total{result=~"unavailable|unknown"}[5m])) > 0
@@ -31,6 +33,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Reads or writes through {{ $labels.instance }} find too few replicas"
+          runbook: src/docs/runbook.md#requests-miss-their-quorum
 
       # Also what a node refuses before it asks any replica: not_ready, overloaded. But 501 is the client's mistake, a coding that no node knows.
       - alert: KvorumRequestsFail
@@ -39,6 +42,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} answers clients with 5xx"
+          runbook: src/docs/runbook.md#requests-fail-with-5xx
 
       - alert: KvorumClockWrong
         expr: rate(kvorum_clock_skew_refused_total[5m]) > 0
@@ -46,6 +50,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses timestamps: a clock is wrong"
+          runbook: src/docs/runbook.md#a-clock-is-wrong
 
       - alert: KvorumClockDiffers
         expr: kvorum_clock_wrong == 1
@@ -53,6 +58,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from those of the other members"
+          runbook: src/docs/runbook.md#a-clock-is-wrong
 
       # A node finds its loss as it starts, before the first scrape: no rate would show it, and the count of a start before says
       # nothing about this one. So it is compared with that of the same process an hour ago, or with none; then the alarm ends.
@@ -65,6 +71,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} lacks data that it once held"
+          runbook: src/docs/runbook.md#a-node-lost-data
 
       # Only where somebody is refused: a cluster without conditional writes needs no voters.
       - alert: KvorumVotersMissing
@@ -73,12 +80,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses conditional writes: see kvorum cluster status"
+          runbook: src/docs/runbook.md#conditional-writes-are-refused
 
       - alert: KvorumSnapshotsFail
         expr: increase(kvorum_snapshots_total{result="failed"}[30m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write snapshots, and its log grows"
+          runbook: src/docs/runbook.md#snapshots-fail
 
       # The records in memory are about as long as the next snapshot.
       - alert: KvorumDiskLow
@@ -87,6 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk"
+          runbook: src/docs/runbook.md#the-disk-is-full
 
       - alert: KvorumMemoryLow
         expr: kvorum_record_memory_free_bytes < 0.15 * (kvorum_record_memory_bytes + kvorum_record_memory_free_bytes)
@@ -94,6 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of memory left for records"
+          runbook: src/docs/runbook.md#memory-is-full
 
       - alert: KvorumCertificateExpires
         # Nodes of version 0.2.0 have only the second metric.
@@ -101,6 +112,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate in {{ $labels.file }} of {{ $labels.instance }} is about to expire"
+          runbook: src/docs/runbook.md#a-certificate-expires
 
       - alert: KvorumFilesStale
         expr: kvorum_files_stale > 0
@@ -108,3 +120,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot use a changed file of certificates, accounts or secrets: see its log"
+          runbook: src/docs/runbook.md#a-changed-file-is-not-loaded

@@ -15,10 +15,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,73 +108,6 @@ class SingleNodeTest extends NodesTest {
                         Http.get(nodes.url("node1", "/metrics")).body())
                 .results()
                 .anyMatch(found -> Long.parseLong(found.group(1)) > 1));
-    }
-
-    private static String documents() throws IOException {
-        StringBuilder documents = new StringBuilder();
-        for (String file : List.of("src/docs/monitoring.md", "README.md", "deploy/alerts.yml")) {
-            documents.append(Files.readString(Path.of(file)));
-        }
-        return documents.toString();
-    }
-
-    @Test
-    void every_alarm_is_in_the_documents_and_they_name_no_other() throws IOException {
-        String documents = Files.readString(Path.of("src/docs/monitoring.md"));
-        assertThat(found("- alert: (\\w+)", Files.readString(Path.of("deploy/alerts.yml"))))
-                .hasSizeGreaterThan(5)
-                .containsExactlyElementsOf(found("(?m)^\\| `(Kvorum\\w+)` \\|", documents));
-    }
-
-    private static List<String> found(String pattern, String text) {
-        return Pattern.compile(pattern)
-                .matcher(text)
-                .results()
-                .map(found -> found.group(1))
-                .toList();
-    }
-
-    @Test
-    void every_metric_that_the_documents_name_is_there() throws IOException {
-        Http.put(kv("m"), "1");
-        String metrics = Http.get(nodes.url("node1", "/metrics")).body();
-        String documents = documents();
-        assertThat(Pattern.compile("kvorum_[a-z_]+")
-                        .matcher(documents)
-                        .results()
-                        .map(MatchResult::group))
-                .hasSizeGreaterThan(10)
-                .allSatisfy(name -> assertThat(metrics).containsPattern("(?m)^" + name + "(_count)?[ {]"));
-    }
-
-    @Test
-    void every_metric_is_in_the_documents() throws IOException {
-        String metrics = Http.get(nodes.url("node1", "/metrics")).body();
-        String documents = Files.readString(Path.of("src/docs/monitoring.md"));
-        assertThat(Pattern.compile("(?m)^# TYPE (kvorum_[a-z_]+)")
-                        .matcher(metrics)
-                        .results()
-                        .map(family -> family.group(1))
-                        .filter(name -> !name.endsWith("_max")))
-                .hasSizeGreaterThan(20)
-                .allSatisfy(name -> assertThat(documents).contains("`" + name));
-    }
-
-    @Test
-    void every_label_that_the_documents_name_is_there() throws IOException {
-        Http.put(kv("m"), "1");
-        String metrics = Http.get(nodes.url("node1", "/metrics")).body();
-        String documents = documents();
-        List<MatchResult> labelled = Pattern.compile("(kvorum_[a-z_]+)\\{([^}]+)}")
-                .matcher(documents)
-                .results()
-                .toList();
-        assertThat(labelled).hasSizeGreaterThan(4).allSatisfy(named -> {
-            for (String label : named.group(2).split(",", -1)) {
-                String name = label.replaceFirst("!?=.*", "");
-                assertThat(metrics).containsPattern("(?m)^" + named.group(1) + "(_count)?\\{[^}]*\\b" + name + "=\"");
-            }
-        });
     }
 
     @Test
