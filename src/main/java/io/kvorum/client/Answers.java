@@ -22,40 +22,29 @@ import java.util.Optional;
 final class Answers {
     private Answers() {}
 
-    static GetResult get(JsonObject answer) {
-        return get(answer, Documents.parsed());
-    }
-
     /** @param documents those of this answer */
     static GetResult get(JsonObject answer, Documents documents) {
         List<SiblingView> siblings = siblings(answer, documents);
         if (siblings.isEmpty()) {
             throw new IllegalArgumentException("The answer holds neither value nor siblings");
         }
+        return read(required(answer, "key"), siblings, answer);
+    }
+
+    /** The key has no value; the answer may still carry the context of a remembered delete. */
+    static GetResult absent(String key, JsonObject answer) {
+        return read(key, List.of(), answer);
+    }
+
+    private static GetResult read(String key, List<SiblingView> siblings, JsonObject answer) {
         return new GetResult(
-                required(answer, "key"),
+                key,
                 siblings,
                 clock(answer),
                 text(answer, "timestamp"),
                 text(answer, "context"),
                 replicas(answer),
                 answer);
-    }
-
-    /** The key has no value; the answer may still carry the context of a remembered delete. */
-    static GetResult absent(String key, JsonObject answer) {
-        return new GetResult(
-                key,
-                List.of(),
-                clock(answer),
-                text(answer, "timestamp"),
-                text(answer, "context"),
-                replicas(answer),
-                answer);
-    }
-
-    static PutResult put(JsonObject answer) {
-        return put(answer, Documents.parsed());
     }
 
     /** @param documents those of this answer */
@@ -78,10 +67,6 @@ final class Answers {
                 text(answer, "context"),
                 replicas(answer),
                 answer);
-    }
-
-    static KeyPage page(JsonObject answer) {
-        return page(answer, Documents.parsed());
     }
 
     /** @param documents those of this answer */

@@ -1,48 +1,38 @@
 package io.kvorum.client;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Operation;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** One of many requests that go to a node together, see {@link KvClient#batch}. Immutable. */
 public final class BatchRequest {
-    private final Kind kind;
-    private final String key;
+    private final KvRequest request;
     private final JsonObject item;
-    private final Duration timeout;
-    private final int valueBytes;
     private final KvClientException refusal;
     private final Function<KvClient, Future<?>> single;
-
-    enum Kind {
-        GET,
-        PUT,
-        DELETE
-    }
+    private final BiFunction<JsonObject, Documents, Object> parser;
 
     private BatchRequest(
-            Kind kind,
-            String key,
-            int valueBytes,
-            Duration timeout,
-            Supplier<JsonObject> message,
-            Function<KvClient, Future<?>> single) {
+            KvRequest request, Function<KvClient, Future<?>> single, BiFunction<JsonObject, Documents, Object> parser) {
+        this.request = request;
         this.single = single;
+        this.parser = parser;
         JsonObject made = null;
         KvClientException refused = null;
         try {
-            made = message.get();
+            made = Messages.of(request);
+            // An item that names no operation is a put.
+            if (request.operation() != Operation.PUT) {
+                made.put("op", request.operation().wireName());
+            }
         } catch (KvClientException e) {
             refused = e;
         }
-        this.kind = kind;
-        this.key = key;
-        this.timeout = timeout;
-        this.valueBytes = valueBytes;
         this.item = made;
         this.refusal = refused;
     }
@@ -54,13 +44,7 @@ public final class BatchRequest {
 
     /** A read. */
     public static BatchRequest get(String key, GetOptions options) {
-        return new BatchRequest(
-                Kind.GET,
-                key,
-                0,
-                options.timeout(),
-                () -> Messages.get(key, options).put("op", "get"),
-                client -> client.get(key, options));
+        return new BatchRequest(KvRequest.get(key, options), client -> client.get(key, options), Answers::get);
     }
 
     /**
@@ -80,12 +64,7 @@ public final class BatchRequest {
     /** A write, see {@link KvClient#put(String, Value, PutOptions)}. */
     public static BatchRequest put(String key, Value value, PutOptions options) {
         return new BatchRequest(
-                Kind.PUT,
-                key,
-                value.bytes().length,
-                options.timeout(),
-                () -> Messages.put(key, value, options),
-                client -> client.put(key, value, options));
+                KvRequest.put(key, value, options), client -> client.put(key, value, options), Answers::put);
     }
 
     /** A delete with the node's default quorum; an absent key is no failure. */
@@ -96,29 +75,26 @@ public final class BatchRequest {
     /** A delete; an absent key is no failure. */
     public static BatchRequest delete(String key, DeleteOptions options) {
         return new BatchRequest(
-                Kind.DELETE,
-                key,
-                0,
-                options.timeout(),
-                () -> Messages.delete(key, options).put("op", "delete"),
-                client -> client.delete(key, options));
+                KvRequest.delete(key, options),
+                client -> client.delete(key, options),
+                (answer, none) -> Answers.delete(answer));
     }
 
     public String key() {
-        return key;
+        return request.key();
     }
 
     boolean isWrite() {
-        return kind != Kind.GET;
+        return request.operation().isWrite();
     }
 
     int valueBytes() {
-        return valueBytes;
+        return request.value() == null ? 0 : request.value().bytes().length;
     }
 
     /** Null for the client's default. */
     Duration timeout() {
-        return timeout;
+        return request.timeout();
     }
 
     /** What goes to the node; null when it cannot be sent. */
@@ -136,8 +112,8 @@ public final class BatchRequest {
         return single.apply(client)
                 .transform(done -> Future.succeededFuture(
                         done.succeeded()
-                                ? BatchOutcome.of(key, done.result())
-                                : BatchOutcome.failed(key, (KvClientException) done.cause())));
+                                ? BatchOutcome.of(key(), done.result())
+                                : BatchOutcome.failed(key(), (KvClientException) done.cause())));
     }
 
     /** What it means for this request that all of a batch failed so: a read leaves nothing unknown. */
@@ -157,25 +133,17 @@ public final class BatchRequest {
         try {
             int status = answer.getInteger("status");
             if (status < 400) {
-                return BatchOutcome.of(key, result(answer));
+                return BatchOutcome.of(key(), parser.apply(answer, Documents.parsed()));
             }
-            return kind == Kind.GET && FailureCode.NOT_FOUND.code().equals(answer.getValue("code"))
-                    ? BatchOutcome.of(key, Answers.absent(key, answer))
-                    : BatchOutcome.failed(key, Answers.failure(answer, status, isWrite(), null));
+            return !isWrite() && FailureCode.NOT_FOUND.code().equals(answer.getValue("code"))
+                    ? BatchOutcome.of(key(), Answers.absent(key(), answer))
+                    : BatchOutcome.failed(key(), Answers.failure(answer, status, isWrite(), null));
         } catch (RuntimeException e) {
             return BatchOutcome.failed(
-                    key,
+                    key(),
                     failure(new UnknownOutcomeException(
                             Failure.of(FailureCode.OUTCOME_UNKNOWN, "The answer to the request is not one of Kvorum's")
                                     .because(e))));
         }
-    }
-
-    private Object result(JsonObject answer) {
-        return switch (kind) {
-            case GET -> Answers.get(answer);
-            case PUT -> Answers.put(answer);
-            case DELETE -> Answers.delete(answer);
-        };
     }
 }

@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import io.kvorum.bus.Addresses;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.version.Value;
+import io.kvorum.request.Operation;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -13,61 +13,36 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /** {@link KvClient} over the event bus of one Vert.x; the messages are described at the package. */
-final class EventBusKvClient implements KvClient {
-    private final Vertx vertx;
+final class EventBusKvClient extends AbstractKvClient {
     private final Addresses addresses;
-    private final Duration defaultTimeout;
 
     EventBusKvClient(Vertx vertx, String nodeId, Duration defaultTimeout) {
+        super(vertx, defaultTimeout);
         KvClientOptions.checkTimeout(defaultTimeout);
-        this.vertx = vertx;
         this.addresses = new Addresses(nodeId);
-        this.defaultTimeout = defaultTimeout;
     }
 
     @Override
-    public Future<GetResult> get(String key, GetOptions options) {
-        return Requests.guarded(() -> ask(
-                "get",
-                Messages.get(key, options),
-                options.timeout(),
-                false,
-                reply -> reply.getBoolean("found", true) ? Answers.get(reply) : Answers.absent(key, reply)));
+    Future<GetResult> read(KvRequest request) {
+        return ask(
+                request,
+                request.timeout(),
+                reply -> reply.getBoolean("found", true)
+                        ? Answers.get(reply, Documents.parsed())
+                        : Answers.absent(request.key(), reply));
     }
 
     @Override
-    public Future<PutResult> put(String key, Value value, PutOptions options) {
-        return Requests.guarded(
-                () -> ask("put", Messages.put(key, value, options), options.timeout(), true, Answers::put));
+    <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser) {
+        return ask(request, request.timeout(), reply -> parser.apply(reply, Documents.parsed()));
     }
 
     @Override
-    public Future<PutResult> expire(String key, PutOptions options) {
-        return Requests.guarded(
-                () -> ask("patch", Messages.expire(key, options), options.timeout(), true, Answers::put));
-    }
-
-    @Override
-    public Future<DeleteResult> delete(String key, DeleteOptions options) {
-        return Requests.guarded(
-                () -> ask("delete", Messages.delete(key, options), options.timeout(), true, Answers::delete));
-    }
-
-    @Override
-    public Future<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
-        return new Update(this, defaultTimeout, key, change, options).run();
-    }
-
-    @Override
-    public Future<List<BatchOutcome>> batch(List<BatchRequest> requests) {
-        return new Batches(this::send, this, defaultTimeout, requests).run();
-    }
-
-    private Future<List<JsonObject>> send(List<JsonObject> items, Duration timeout, boolean write) {
+    public Future<List<JsonObject>> send(List<JsonObject> items, Duration timeout, boolean write) {
         JsonObject request = new JsonObject().put("items", new JsonArray(items));
         return ask("batch", request, timeout, write, reply -> {
             List<JsonObject> answers = new ArrayList<>();
@@ -77,43 +52,18 @@ final class EventBusKvClient implements KvClient {
     }
 
     @Override
-    public Future<KeyPage> list(ListOptions options) {
-        return list(options, defaultTimeout);
-    }
-
-    private Future<KeyPage> list(ListOptions options, Duration otherwise) {
-        return Requests.guarded(() -> {
-            Keys.checkAny(options.prefix());
-            JsonObject request = new JsonObject().put("prefix", options.prefix());
-            if (options.after() != null) {
-                Keys.checkAny(options.after());
-                request.put("after", options.after());
-            }
-            if (options.limit() > 0) {
-                request.put("limit", options.limit());
-            }
-            if (options.values()) {
-                request.put("values", true);
-            }
-            Messages.putTimeout(request, options.timeout());
-            Duration patience = options.timeout() != null ? options.timeout() : otherwise;
-            return Insistence.ask(vertx, patience, left -> ask("list", request, left, false, Answers::page));
-        });
-    }
-
-    @Override
-    public KeyStream stream(ListOptions options) {
-        Duration patience = KeyStream.patience(defaultTimeout);
-        return new KeyStream(vertx, page -> list(page, patience), options);
+    Future<KeyPage> page(KvRequest request, Duration patience) {
+        return ask(request, patience, reply -> Answers.page(reply, Documents.parsed()));
     }
 
     @Override
     public Future<Long> count(String prefix) {
-        return Requests.guarded(() -> {
-            Keys.checkAny(prefix);
-            JsonObject request = new JsonObject().put("prefix", prefix).put("count", true);
-            return ask("list", request, Insistence.COUNTING, false, Answers::count);
-        });
+        return Requests.guarded(() -> ask(KvRequest.count(prefix), Insistence.COUNTING, Answers::count));
+    }
+
+    private <T> Future<T> ask(KvRequest request, Duration timeout, Function<JsonObject, T> parser) {
+        Operation operation = request.operation();
+        return ask(operation.wireName(), Messages.of(request), timeout, operation.isWrite(), parser);
     }
 
     private <T> Future<T> ask(
@@ -154,10 +104,7 @@ final class EventBusKvClient implements KvClient {
 
     private static KvClientException notDone(boolean write, String what, Throwable cause) {
         return write
-                ? new UnknownOutcomeException(Failure.of(
-                                FailureCode.OUTCOME_UNKNOWN,
-                                "The write was sent and may or may not have been applied: " + what)
-                        .because(cause))
+                ? new UnknownOutcomeException(Failure.ofSentWrite(what).because(cause))
                 : new UnavailableException(
                         Failure.of(FailureCode.UNAVAILABLE, "The node gave no usable answer: " + what)
                                 .because(cause));

@@ -17,6 +17,10 @@ record Failure(String code, int status, String detail, String requestId, Throwab
         return new Failure(code.code(), 0, detail, null, null);
     }
 
+    static Failure ofSentWrite(String why) {
+        return of(FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied: " + why);
+    }
+
     Failure from(String request) {
         return new Failure(code, status, detail, request, cause);
     }

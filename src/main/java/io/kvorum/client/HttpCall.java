@@ -4,6 +4,7 @@ import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.json.LineItems;
 import io.kvorum.request.KeyChecksum;
+import io.kvorum.request.RequestFields;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.Json;
@@ -65,7 +66,17 @@ record HttpCall<T>(
     /** A batch. The node is asked to read all of it first, for nginx sends no more of a body once the answer has begun. */
     static <T> HttpCall<T> ofBatch(String type, Buffer body, boolean write, Function<Answer, T> parser) {
         Map<String, String> headers = Map.of("Accept", type, "Content-Type", type, "X-Kvorum-Buffer", "true");
-        return new HttpCall<>(HttpMethod.POST, "/kv", Map.of(), headers, body, write, parser);
+        return new HttpCall<>(HttpMethod.POST, "/kv", Map.of(), headers, body, write, ok(write, parser));
+    }
+
+    /** The parser for answers of status 200. Any other status is the request's failure. */
+    static <T> Function<Answer, T> ok(boolean write, Function<Answer, T> parser) {
+        return answer -> {
+            if (answer.status() != 200) {
+                throw answer.failure(write);
+            }
+            return parser.apply(answer);
+        };
     }
 
     /** Whether it reads or writes keys. These requests go by the core client of Vert.x, all others by Web Client. */
@@ -80,10 +91,6 @@ record HttpCall<T>(
      * @param partial whether the caller's rights narrowed a list
      */
     record Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
-        Answer(int status, Buffer body, String requestId, String etag) {
-            this(status, body, requestId, etag, false);
-        }
-
         /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */
         JsonObject tagged() {
             String tag = Conditions.etagOf(etag);
@@ -164,7 +171,10 @@ record HttpCall<T>(
             separator = '&';
         }
         if (timeoutMs != null) {
-            uri.append(separator).append("timeoutMs=").append(timeoutMs);
+            uri.append(separator)
+                    .append(RequestFields.TIMEOUT.name())
+                    .append('=')
+                    .append(timeoutMs);
         }
         return uri.toString();
     }

@@ -313,10 +313,8 @@ final class HttpExchange<T> {
     }
 
     private KvClientException unknown(String what, Throwable cause) {
-        return new UnknownOutcomeException(Failure.of(
-                        FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied: " + what)
-                .from(requestId)
-                .because(cause));
+        return new UnknownOutcomeException(
+                Failure.ofSentWrite(what).from(requestId).because(cause));
     }
 
     private static String reason(Throwable failure) {

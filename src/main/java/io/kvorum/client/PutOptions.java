@@ -98,9 +98,4 @@ public record PutOptions(
     public PutOptions ifMatch(String etag) {
         return new PutOptions(w, timeout, context, returnBody, ttl, expires, Conditions.required(etag), null);
     }
-
-    /** What a node takes as {@code ttl}; null for none. */
-    String ttlText() {
-        return ttl == null ? null : ttl.toMillis() + "ms";
-    }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import static io.kvorum.client.HttpCall.ok;
+
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.json.ArrayItems;
 import io.vertx.core.Future;
@@ -8,7 +10,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,28 +108,10 @@ public final class RawClient {
      * @param r how many replicas of each key must answer; null for the node's default
      */
     public Future<Page> page(String prefix, String after, int limit, QuorumLevel r) {
-        return Requests.guarded(() -> {
-            Map<String, String> query = new LinkedHashMap<>();
-            query.put("values", "true");
-            if (r != null) {
-                query.put("r", r.text());
-            }
-            query.put("limit", Integer.toString(limit));
-            query.put("prefix", Keys.encodeAny(prefix));
-            if (after != null) {
-                query.put("after", Keys.encodeAny(after));
-            }
-            return transport.send(
-                    new HttpCall<>(
-                            HttpMethod.GET,
-                            "/kv",
-                            query,
-                            Map.of("Accept", "application/json"),
-                            null,
-                            false,
-                            ok(false, answer -> new Page(answer.body().toString(), answer.partial()))),
-                    null);
-        });
+        Function<HttpCall.Answer, Page> parser =
+                answer -> new Page(answer.body().toString(), answer.partial());
+        return Requests.guarded(
+                () -> transport.send(HttpRequests.of(KvRequest.page(prefix, after, limit, r), parser), null));
     }
 
     /**
@@ -145,8 +128,7 @@ public final class RawClient {
 
     private Future<List<String>> batch(String type, String body, Function<Buffer, List<String>> outcomes) {
         return transport.send(
-                HttpCall.ofBatch(type, Buffer.buffer(body), true, ok(true, answer -> outcomes.apply(answer.body()))),
-                null);
+                HttpCall.ofBatch(type, Buffer.buffer(body), true, answer -> outcomes.apply(answer.body())), null);
     }
 
     /** Throws unless each item has its outcome: a proxy may pass on an answer that was cut as if it were whole. */
@@ -229,14 +211,5 @@ public final class RawClient {
                 new HttpCall<>(
                         HttpMethod.POST, path, Map.of(), headers, content, true, ok(true, HttpCall.Answer::json)),
                 null);
-    }
-
-    private static <T> Function<HttpCall.Answer, T> ok(boolean write, Function<HttpCall.Answer, T> parser) {
-        return answer -> {
-            if (answer.status() != 200) {
-                throw answer.failure(write);
-            }
-            return parser.apply(answer);
-        };
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -32,10 +33,12 @@ final class Requests {
         }
         String text = value.contentType() == null ? value.asText() : null;
         return text != null
-                ? new JsonObject().put("value", text)
+                ? new JsonObject().put(RequestFields.VALUE.name(), text)
                 : new JsonObject()
-                        .put("valueBase64", Base64.getEncoder().encodeToString(value.bytes()))
-                        .put("contentType", contentType(value));
+                        .put(
+                                RequestFields.VALUE_BASE64.name(),
+                                Base64.getEncoder().encodeToString(value.bytes()))
+                        .put(RequestFields.CONTENT_TYPE.name(), contentType(value));
     }
 
     /**
@@ -45,22 +48,14 @@ final class Requests {
      */
     static String contentType(Value value) {
         String type = value.contentType() == null ? BINARY : value.contentType();
-        if (type.isBlank() || !isPrintable(type)) {
+        if (!fitsHeader(type)) {
             throw new RejectedException(Failure.of(
                     FailureCode.INVALID_REQUEST, "A content type is printable ASCII, found \"" + type + "\""));
         }
         return type;
     }
 
-    /** @throws RejectedException when a context cannot be one and could not travel as a header */
-    static void checkContext(String context) {
-        if (context != null && (context.isBlank() || !isPrintable(context))) {
-            throw new RejectedException(
-                    Failure.of(FailureCode.INVALID_CONTEXT, "A context is the token of an earlier answer, unchanged"));
-        }
-    }
-
-    private static boolean isPrintable(String text) {
-        return text.chars().allMatch(c -> c >= ' ' && c <= '~');
+    static boolean fitsHeader(String text) {
+        return !text.isBlank() && text.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 }

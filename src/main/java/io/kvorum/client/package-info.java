@@ -53,6 +53,6 @@
  * would have answered, with its {@code status}.
  *
  * <p>Room rule: Vert.x; imports {@code failure}, {@code version}, {@code port} with its clock from {@code runtime}, the
- * addresses in {@code bus}, the ETags of {@code request} and the backoff of {@code cluster}; nothing of the server.
+ * addresses in {@code bus}, the fields of {@code request} and the backoff of {@code cluster}; nothing of the server.
  */
 package io.kvorum.client;

@@ -155,8 +155,12 @@ public final class RequestField<T> {
 
     /** What a request says here, as another node is to read it; null when it says nothing. */
     public Object saidBy(WriteRequest request) {
-        T value = request.options().get(this);
-        return value == null ? null : type.writer().write(request.key(), value);
+        return write(request.key(), request.options());
+    }
+
+    Object write(String key, RequestOptions options) {
+        T value = options.get(this);
+        return value == null ? null : type.writer().write(key, value);
     }
 
     @Override

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * The one table of what a client may say of a read, a write or a delete. HTTP routes, event bus routes and forwarded writes
- * take what stands here, refuse what does not, and hand the options on to whoever acts on them.
+ * take what stands here, refuse what does not, and hand the options on to whoever acts on them. The client sends each field under the name and in
+ * the place that stand here.
  */
 public final class RequestFields {
     private static final Set<Operation> OF_KEYS = Set.of(GET, PUT, DELETE, PATCH);

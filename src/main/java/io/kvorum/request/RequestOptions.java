@@ -14,6 +14,9 @@ public final class RequestOptions {
     /** Fields and their values in turns. There are few: looking through them costs less than making a map. */
     private final Object[] said;
 
+    /** An option as its sender spelt it. */
+    private record Text(String text) {}
+
     private RequestOptions(Object... said) {
         this.said = said;
     }
@@ -67,6 +70,24 @@ public final class RequestOptions {
     /** These and this one, instead of what was said there before; these alone when the value is null. */
     public <T> RequestOptions with(RequestField<T> field, T value) {
         return value == null ? this : put(field, value);
+    }
+
+    /**
+     * As {@link #with}, for a client: the option is sent unchecked, as its {@code toString} spells it. Only {@link #written} can tell
+     * such an option, {@link #get} cannot.
+     */
+    public RequestOptions withText(RequestField<?> field, Object value) {
+        return value == null ? this : put(field, new Text(value.toString()));
+    }
+
+    /** Each option as a node is to read it in a request for this key, in the order in which they were added. */
+    public Map<RequestField<?>, Object> written(String key) {
+        Map<RequestField<?>, Object> written = new LinkedHashMap<>();
+        for (int i = 0; i < said.length; i += 2) {
+            RequestField<?> field = (RequestField<?>) said[i];
+            written.put(field, said[i + 1] instanceof Text spelt ? spelt.text() : field.write(key, this));
+        }
+        return written;
     }
 
     /** These without what they say here. */

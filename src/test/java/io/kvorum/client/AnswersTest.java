@@ -44,12 +44,12 @@ class AnswersTest {
             })
     void an_answer_with_a_member_of_a_wrong_type_is_not_understood(String answer) {
         JsonObject json = new JsonObject(answer);
-        assertThatThrownBy(() -> Answers.get(json)).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> Answers.get(json, Documents.parsed())).isInstanceOf(RuntimeException.class);
     }
 
     @Test
     void an_answer_with_members_of_tomorrow_is_understood() {
-        assertThat(Answers.get(new JsonObject("{\"key\":\"k\",\"value\":\"v\",\"more\":[1]}"))
+        assertThat(Answers.get(new JsonObject("{\"key\":\"k\",\"value\":\"v\",\"more\":[1]}"), Documents.parsed())
                         .text())
                 .isEqualTo("v");
     }
@@ -59,7 +59,7 @@ class AnswersTest {
         Buffer overlong = Buffer.buffer("{\"key\":\"k")
                 .appendBytes(new byte[] {(byte) 0xc1, (byte) 0xa1})
                 .appendString("\",\"value\":\"v\"}");
-        HttpCall.Answer answer = new HttpCall.Answer(503, overlong, "id", null);
+        HttpCall.Answer answer = new HttpCall.Answer(503, overlong, "id", null, false);
         assertThatThrownBy(answer::json).hasMessageContaining("not valid UTF-8");
         assertThat(answer.failure(true)).isInstanceOf(UnknownOutcomeException.class);
     }

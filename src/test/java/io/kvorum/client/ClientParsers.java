@@ -8,11 +8,11 @@ public final class ClientParsers {
     private ClientParsers() {}
 
     public static GetResult get(byte[] body) {
-        return Answers.get(json(body));
+        return Answers.get(json(body), Documents.parsed());
     }
 
     public static PutResult put(byte[] body) {
-        return Answers.put(json(body));
+        return Answers.put(json(body), Documents.parsed());
     }
 
     public static DeleteResult delete(byte[] body) {
@@ -24,12 +24,12 @@ public final class ClientParsers {
     }
 
     private static JsonObject json(byte[] body) {
-        return new HttpCall.Answer(200, Buffer.buffer(body), "id", null).json();
+        return new HttpCall.Answer(200, Buffer.buffer(body), "id", null, false).json();
     }
 
     /** What an answer of this status and body means. */
     public static KvClientException failure(int status, byte[] body, boolean write) {
-        return new HttpCall.Answer(status, Buffer.buffer(body), "id", null).failure(write);
+        return new HttpCall.Answer(status, Buffer.buffer(body), "id", null, false).failure(write);
     }
 
     public static String endpoint(String text) {

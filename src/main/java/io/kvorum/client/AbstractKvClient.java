@@ -1,0 +1,75 @@
+package io.kvorum.client;
+
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/** What {@link KvClient} does on every transport. A subclass sends a {@link KvRequest} and unwraps the answer. */
+abstract class AbstractKvClient implements KvClient, Batches.Transport {
+    final Vertx vertx;
+    final Duration defaultTimeout;
+
+    AbstractKvClient(Vertx vertx, Duration defaultTimeout) {
+        this.vertx = vertx;
+        this.defaultTimeout = defaultTimeout;
+    }
+
+    abstract Future<GetResult> read(KvRequest request);
+
+    /** @param parser reads the answer of a write that was done */
+    abstract <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser);
+
+    /** Asks once, and waits so long. */
+    abstract Future<KeyPage> page(KvRequest request, Duration patience);
+
+    @Override
+    public Future<GetResult> get(String key, GetOptions options) {
+        return Requests.guarded(() -> read(KvRequest.get(key, options)));
+    }
+
+    @Override
+    public Future<PutResult> put(String key, Value value, PutOptions options) {
+        return Requests.guarded(() -> write(KvRequest.put(key, value, options), Answers::put));
+    }
+
+    @Override
+    public Future<PutResult> expire(String key, PutOptions options) {
+        return Requests.guarded(() -> write(KvRequest.expire(key, options), Answers::put));
+    }
+
+    @Override
+    public Future<DeleteResult> delete(String key, DeleteOptions options) {
+        return Requests.guarded(() -> write(KvRequest.delete(key, options), (answer, none) -> Answers.delete(answer)));
+    }
+
+    @Override
+    public Future<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
+        return new Update(this, defaultTimeout, key, change, options).run();
+    }
+
+    @Override
+    public Future<List<BatchOutcome>> batch(List<BatchRequest> requests) {
+        return new Batches(this, this, defaultTimeout, requests).run();
+    }
+
+    @Override
+    public Future<KeyPage> list(ListOptions options) {
+        return list(options, defaultTimeout);
+    }
+
+    private Future<KeyPage> list(ListOptions options, Duration otherwise) {
+        Duration patience = options.timeout() != null ? options.timeout() : otherwise;
+        return Requests.guarded(() -> Insistence.ask(vertx, patience, left -> page(KvRequest.list(options), left)));
+    }
+
+    @Override
+    public KeyStream stream(ListOptions options) {
+        Duration patience = KeyStream.patience(defaultTimeout);
+        return new KeyStream(vertx, page -> list(page, patience), options);
+    }
+}

@@ -1,0 +1,91 @@
+package io.kvorum.client;
+
+import io.kvorum.json.JsonBytes;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestField.Place;
+import io.kvorum.request.RequestFields;
+import io.kvorum.version.Value;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/** A request as HTTP: each option goes into the query, a header or the body, as its row in {@link RequestFields} says. */
+final class HttpRequests {
+    private static final String JSON = "application/json";
+    /** A node takes 16 KiB of headers in all; a longer context goes into the body. */
+    private static final int MAX_CONTEXT_HEADER = 8 * 1024;
+
+    private HttpRequests() {}
+
+    /**
+     * @param reader gets answers of status 200. That of a get gets others too, for siblings and an absent key are no failures
+     * @throws RejectedException when something in it cannot be sent
+     */
+    static <T> HttpCall<T> of(KvRequest request, Function<HttpCall.Answer, T> reader) {
+        Operation operation = request.operation();
+        Function<HttpCall.Answer, T> parser =
+                operation == Operation.GET ? reader : HttpCall.ok(operation.isWrite(), reader);
+        Map<RequestField<?>, Object> options = request.written();
+        Value value = request.value();
+        JsonObject envelope = needsEnvelope(value, options) ? new JsonObject() : null;
+        Map<String, String> query = new HashMap<>();
+        Map<String, String> headers = new HashMap<>();
+        headers.put("Accept", JSON);
+        options.forEach((field, written) -> {
+            String text = written.toString();
+            if (field.isIn(Place.QUERY)) {
+                // Released clients leave the colons of a moment as they are.
+                query.put(field.name(), field == RequestFields.EXPIRES ? text : Keys.encodeAny(text));
+            } else if (envelope != null && field.isIn(Place.BODY)) {
+                envelope.put(field.name(), written);
+            } else {
+                headers.put(field.header(), text);
+            }
+        });
+        if (!operation.isOfKey()) {
+            return new HttpCall<>(HttpMethod.GET, "/kv", query, headers, null, false, parser);
+        }
+        Buffer body = null;
+        if (envelope != null) {
+            headers.put("Content-Type", JSON);
+            body = value == null ? envelope.toBuffer() : around(value, envelope);
+        } else if (value != null) {
+            headers.put("Content-Type", Requests.contentType(value));
+            body = Buffer.buffer(value.bytes());
+        }
+        HttpMethod method = HttpMethod.valueOf(operation.name());
+        return HttpCall.ofKey(method, "/kv/", request.key(), query, headers, body, parser);
+    }
+
+    /**
+     * Bytes of type JSON cannot go raw: a JSON body is the envelope around a value, not the value. And only an envelope has room
+     * for a long context.
+     */
+    private static boolean needsEnvelope(Value value, Map<RequestField<?>, Object> options) {
+        if (options.get(RequestFields.CONTEXT) instanceof String context && context.length() > MAX_CONTEXT_HEADER) {
+            return true;
+        }
+        return value != null
+                && (value.contentType() == null
+                        ? value.asText() != null
+                        : value.contentType().toLowerCase(Locale.ROOT).startsWith(JSON));
+    }
+
+    private static Buffer around(Value value, JsonObject options) {
+        if (!value.isJson()) {
+            return Requests.value(value).mergeIn(options).toBuffer();
+        }
+        return Buffer.buffer(JsonBytes.object(value.bytes().length, json -> {
+            json.writeFieldName(RequestFields.VALUE.name());
+            json.writeRawValue(value.asText());
+            for (Map.Entry<String, Object> option : options) {
+                json.writeObjectField(option.getKey(), option.getValue());
+            }
+        }));
+    }
+}

@@ -1,0 +1,101 @@
+package io.kvorum.client;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Value;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@link HttpRequests} and
+ * {@link Messages} render those. Contexts, quorums, conditions and moments stay the caller's text: the node judges them, and it may be
+ * of another version than this client.
+ *
+ * @param key null for a list
+ * @param value null unless it is a put
+ * @param timeout null for the default. It is not among the options, because each attempt tells the node only what is left of it
+ */
+record KvRequest(Operation operation, String key, Value value, RequestOptions options, Duration timeout) {
+    static KvRequest get(String key, GetOptions get) {
+        RequestOptions options = RequestOptions.NONE.withText(RequestFields.R, get.r());
+        return new KvRequest(Operation.GET, key, null, options, get.timeout());
+    }
+
+    static KvRequest put(String key, Value value, PutOptions put) {
+        RequestOptions options = ofWrite(put).withText(RequestFields.CONTEXT, put.context());
+        return new KvRequest(Operation.PUT, key, Objects.requireNonNull(value, "value"), options, put.timeout());
+    }
+
+    static KvRequest expire(String key, PutOptions put) {
+        boolean lasts = put.ttl() == null && put.expires() == null;
+        RequestOptions options = ofWrite(put).with(RequestFields.TTL, lasts ? Expiry.NEVER : null);
+        return new KvRequest(Operation.PATCH, key, null, options, put.timeout());
+    }
+
+    private static RequestOptions ofWrite(PutOptions put) {
+        Expiry ttl = put.ttl() == null ? null : Expiry.after(put.ttl().toMillis());
+        return RequestOptions.NONE
+                .withText(RequestFields.W, put.w())
+                .withText(RequestFields.IF_MATCH, put.ifMatch())
+                .withText(RequestFields.IF_NONE_MATCH, put.ifNoneMatch())
+                .with(RequestFields.RETURN_BODY, put.returnBody() ? true : null)
+                .with(RequestFields.TTL, ttl)
+                .withText(RequestFields.EXPIRES, put.expires());
+    }
+
+    static KvRequest delete(String key, DeleteOptions delete) {
+        RequestOptions options = RequestOptions.NONE
+                .withText(RequestFields.CONTEXT, delete.context())
+                .withText(RequestFields.W, delete.w())
+                .withText(RequestFields.IF_MATCH, delete.ifMatch());
+        return new KvRequest(Operation.DELETE, key, null, options, delete.timeout());
+    }
+
+    /** @throws RejectedException when no UTF-8 can carry the prefix, or the key to go on after */
+    static KvRequest list(ListOptions list) {
+        Keys.checkAny(list.prefix());
+        if (list.after() != null) {
+            Keys.checkAny(list.after());
+        }
+        RequestOptions options = RequestOptions.NONE
+                .with(RequestFields.PREFIX, list.prefix())
+                .with(RequestFields.AFTER, list.after())
+                .with(RequestFields.LIMIT, list.limit() > 0 ? Long.valueOf(list.limit()) : null)
+                .with(RequestFields.VALUES, list.values() ? true : null);
+        return new KvRequest(Operation.LIST, null, null, options, list.timeout());
+    }
+
+    /** @throws RejectedException as {@link #list} does */
+    static KvRequest count(String prefix) {
+        return list(ListOptions.of(prefix)).and(RequestOptions.NONE.with(RequestFields.COUNT, true));
+    }
+
+    /** A page with values. Its limit is sent even when it is below 1, which the node then refuses. */
+    static KvRequest page(String prefix, String after, long limit, QuorumLevel r) {
+        return list(ListOptions.of(prefix).after(after).values(true))
+                .and(RequestOptions.NONE.with(RequestFields.LIMIT, limit).withText(RequestFields.R, r));
+    }
+
+    private KvRequest and(RequestOptions more) {
+        return new KvRequest(operation, key, value, options.and(more), timeout);
+    }
+
+    /**
+     * The options as a node is to read them.
+     *
+     * @throws RejectedException when the context cannot be one and could not travel as a header
+     */
+    Map<RequestField<?>, Object> written() {
+        Map<RequestField<?>, Object> written = options.written(key);
+        if (written.get(RequestFields.CONTEXT) instanceof String context && !Requests.fitsHeader(context)) {
+            throw new RejectedException(
+                    Failure.of(FailureCode.INVALID_CONTEXT, "A context is the token of an earlier answer, unchanged"));
+        }
+        return written;
+    }
+}
