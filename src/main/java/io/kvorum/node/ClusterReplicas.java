@@ -6,21 +6,22 @@ import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
-import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import java.util.function.Function;
 
 /** Every replica of the cluster: this node's own in its storage, the others over the wire. */
 final class ClusterReplicas implements Replicas {
     private final String self;
     private final OwnStorage storage;
     private final PeerReplicas peers;
-    private final OpenPromises openPromises;
+    private final Function<String, Future<?>> settle;
 
-    ClusterReplicas(String self, OwnStorage storage, PeerReplicas peers, OpenPromises openPromises) {
-        this.openPromises = openPromises;
+    /** @param settle told of a key whose copy a replica refused because of a promise */
+    ClusterReplicas(String self, OwnStorage storage, PeerReplicas peers, Function<String, Future<?>> settle) {
+        this.settle = settle;
         this.self = self;
         this.storage = storage;
         this.peers = peers;
@@ -40,7 +41,7 @@ final class ClusterReplicas implements Replicas {
     public Future<Void> copy(String node, Record record, long deadlineNanos) {
         return store(node, record, deadlineNanos)
                 .recover(failure -> ReplicaFailures.isReserved(failure)
-                        ? openPromises.settle(record.key()).transform(ended -> Future.failedFuture(failure))
+                        ? settle.apply(record.key()).transform(ended -> Future.failedFuture(failure))
                         : Future.failedFuture(failure));
     }
 

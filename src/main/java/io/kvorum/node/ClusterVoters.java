@@ -5,16 +5,24 @@ import io.kvorum.bus.HandlerTable;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
+import io.kvorum.config.LimitsConfig;
+import io.kvorum.peer.PeerReplicas;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.VoterCalls;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.paxos.Paxos;
+import io.kvorum.replication.paxos.RoundPorts;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
-import io.kvorum.replication.paxos.voters.VoterPorts;
 import io.kvorum.replication.paxos.voters.VoterWatch;
 import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Dot;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -22,38 +30,37 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the voter lists to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
-final class ClusterVoters implements VoterPorts {
+/** Connects rounds and voter lists to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
+final class ClusterVoters implements RoundPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVoters.class);
 
     private final OwnStorage storage;
     private final Peers peers;
     private final Supplier<Topology> topology;
-    private final VoterWatch watch;
-
+    private final PeerReplicas replicas;
+    private final long batchBytes;
     /** Begins each cursor. Storage numbers its walks anew with every start, so an older cursor could lead into another's walk. */
     private final String thisStart;
 
-    ClusterVoters(VoterWatch.Host host, StartingState starting, OwnStorage storage, Peers peers) {
+    ClusterVoters(Members members, OwnStorage storage, Peers peers, PeerReplicas replicas, LimitsConfig limits) {
         this.storage = storage;
         this.peers = peers;
-        this.topology = host.topology();
-        this.thisStart = starting.lives().ownText() + "/";
-        this.watch = new VoterWatch(host, starting.voter(), this);
-    }
-
-    VoterWatch watch() {
-        return watch;
+        this.replicas = replicas;
+        this.batchBytes = limits.batchBytes();
+        this.topology = members.membership()::topology;
+        this.thisStart = members.incarnations().lives().ownText() + "/";
     }
 
     /** Has this answer what other nodes ask. */
-    void addTo(HandlerTable handlers) {
-        handlers.on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
+    void addTo(HandlerTable handlers, Paxos paxos) {
+        VoterWatch watch = paxos.voters();
+        handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
+                .on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
                 .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.request()))
-                .on(CoordinatorMessages.GiveReserved.class, give -> give(give.pull()));
+                .on(CoordinatorMessages.GiveReserved.class, give -> give(watch, give.pull()));
     }
 
-    private Future<TransferPage> give(Pull pull) {
+    private Future<TransferPage> give(VoterWatch watch, Pull pull) {
         String cursor = pull.cursor();
         if (!watch.gives(pull) || (cursor != null && !cursor.startsWith(thisStart))) {
             return Future.succeededFuture();
@@ -63,6 +70,26 @@ final class ClusterVoters implements VoterPorts {
                         ? page
                         : new TransferPage(page.records(), thisStart + page.cursor(), 0, null))
                 .map(page -> watch.gives(pull) ? page : null);
+    }
+
+    @Override
+    public Future<List<Vote>> take(List<Step> steps) {
+        return storage.take(steps, batchBytes);
+    }
+
+    @Override
+    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
+        return replicas.vote(node, step, deadlineNanos);
+    }
+
+    @Override
+    public Future<Dot> mintDot(String key) {
+        return storage.mintDot(key);
+    }
+
+    @Override
+    public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
+        return replicas.forwardRead(node, key, deadlineNanos);
     }
 
     @Override

@@ -16,6 +16,9 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Names;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.repair.Repair;
 import io.kvorum.runtime.SystemNames;
 import io.kvorum.runtime.VertxNames;
 import io.kvorum.runtime.VertxScheduler;
@@ -106,7 +109,9 @@ final class CoordinatorVerticle extends VerticleBase {
         ListWarmup warmup = new ListWarmup(vertx);
         matters = bus.serve(
                 NodeBus.Part.COORDINATOR,
-                question -> service == null ? discovery.handle(question) : warmup.before(question, service::handle));
+                question -> service == null
+                        ? discovery.handle(question)
+                        : warmup.before(question, service.matters()::answer));
         routes = new KvBusRoutes(vertx, config, clock);
         if (config.access().bus()) {
             routes.start();
@@ -168,33 +173,36 @@ final class CoordinatorVerticle extends VerticleBase {
                 new CoordinatorService.Listeners(meters, new TransferMeters(registry, view.readGate()));
         CoordinatorService begun = new CoordinatorService(config, starting, address, view, ports, listeners);
         service = begun;
-        begun.membership().addListener((after, before, now) -> {
+        Membership membership = begun.members().membership();
+        VoterWatch voters = begun.paxos().voters();
+        membership.addListener((after, before, now) -> {
             if (!before.nodes().equals(now.nodes())) {
                 Audit.event("members", "epoch", after.epoch(), "members", after.members());
             }
         });
+        Repair repair = begun.repair();
         ClusterMeters.register(
                 registry,
                 begun.peers(),
-                begun.membership(),
-                begun.levelWatch(),
-                begun.redelivery(),
-                begun.antiEntropy());
-        ClusterMeters.register(registry, begun.voters());
+                membership,
+                begun.members().levels(),
+                repair.redelivery(),
+                repair.antiEntropy());
+        ClusterMeters.register(registry, voters);
         ClusterMeters.register(registry, clusterClock);
-        meters.watchReads(begun::waitingReads);
-        meters.watchEnded(begun::endedRecords);
+        meters.watchReads(begun.coordinator()::waitingReads);
+        meters.watchEnded(repair::endedRecords);
         new StatusService(
                         config,
-                        begun.membership(),
+                        membership,
                         begun.peers(),
                         view.readGate(),
-                        begun.voters(),
+                        voters,
                         access::digest,
                         clusterClock,
                         registry)
                 .addTo(begun.matters());
-        return begun.start().compose(started -> begun.introduce()).onSuccess(known -> begun.open());
+        return begun.start();
     }
 
     /** Looks for no cluster any more: a start that is under way fails. Callable from any thread. */
@@ -207,7 +215,7 @@ final class CoordinatorVerticle extends VerticleBase {
     /** Takes no more clients' requests, for the node cannot go on. Callable from any thread once this is deployed. */
     void shut() {
         if (service != null) {
-            context.runOnContext(now -> service.shut());
+            context.runOnContext(now -> service.members().startup().shut());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import io.kvorum.cluster.Backoff;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsMode;
@@ -8,6 +9,7 @@ import io.kvorum.peer.HttpWire;
 import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.TlsDialer;
 import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
@@ -59,6 +61,11 @@ public final class NodeOptions {
                 config.quorum().peerTimeoutMs(),
                 config.limits().batchRecords(),
                 config.limits().batchBytes());
+    }
+
+    /** How long hints and pulls of key ranges wait for a node that failed. */
+    static Backoff peerRetries(Entropy entropy) {
+        return new Backoff(200, 5_000, entropy);
     }
 
     static ReplicationSettings replication(KvorumConfig config, LongSupplier readBytes) {

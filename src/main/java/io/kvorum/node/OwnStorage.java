@@ -14,6 +14,7 @@ import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.repair.RepairStorage;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
@@ -36,7 +37,7 @@ import java.util.function.Predicate;
  * The coordinator's only way to this node's storage: for reads, writes, merges, walks and small files. The storage may be on
  * another loop, and nothing here relies on the order in which it takes questions. Used on the coordinator's loop.
  */
-final class OwnStorage {
+final class OwnStorage implements RepairStorage {
     /** Storage answers or fails by itself; these only bound the wait should its loop be stuck. */
     private static final long RECORDS_TIMEOUT_MILLIS = 30_000;
 
@@ -195,23 +196,23 @@ final class OwnStorage {
         return ask(new StorageMessages.ForgetLoss());
     }
 
-    /** Shows this node's records; see {@link RecordWalk}. */
-    Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor) {
+    @Override
+    public Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor) {
         return page(new StorageMessages.NextSlice(wanted, 0, true, cursor));
     }
 
-    /** Shows those that hold no value and were written before, in milliseconds since 1970. */
-    RecordWalk tombstones(long deletedBefore) {
+    @Override
+    public RecordWalk tombstones(long deletedBefore) {
         return (wanted, cursor) -> page(new StorageMessages.NextSlice(wanted, deletedBefore, true, cursor));
     }
 
-    /** Shows those that nobody has to know of after that time, in milliseconds since 1970. */
-    RecordWalk ended(long untilMillis) {
+    @Override
+    public RecordWalk ended(long untilMillis) {
         return ended(Ended.RECORDS, untilMillis);
     }
 
-    /** Shows the reserved keys that hold no value and have been unused since that time. */
-    RecordWalk unusedReservedKeys(long sinceMillis) {
+    @Override
+    public RecordWalk unusedReservedKeys(long sinceMillis) {
         return ended(Ended.RESERVED_KEYS, sinceMillis);
     }
 
@@ -251,27 +252,28 @@ final class OwnStorage {
         });
     }
 
-    /** Removes a record unless it has changed; yields whether it did. */
-    Future<Boolean> remove(Replicas.Held held) {
+    @Override
+    public Future<Boolean> remove(Replicas.Held held) {
         return ask(new StorageMessages.Remove(held.record().key(), held.digest()));
     }
 
-    /** Removes a record that nobody has to know of any more, unless it has changed; yields whether it did. */
-    Future<Boolean> forget(Replicas.Held held) {
+    @Override
+    public Future<Boolean> forget(Replicas.Held held) {
         return ask(new StorageMessages.Forget(held.record().key(), held.digest()));
     }
 
-    /** Removes tombstones, or says whether they may be removed. */
-    Future<List<Boolean>> purge(PurgeRequest request) {
+    @Override
+    public Future<List<Boolean>> purge(PurgeRequest request) {
         return ask(new StorageMessages.Purge(request));
     }
 
-    /** Removes reserved keys, or says whether they may be removed. */
-    Future<List<Boolean>> purge(ReservedPurgeRequest request) {
+    @Override
+    public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
         return ask(new StorageMessages.PurgeReserved(request));
     }
 
-    Future<Integer> dropExpiredValues(long untilMillis, int from) {
+    @Override
+    public Future<Integer> dropExpiredValues(long untilMillis, int from) {
         return ask(new StorageMessages.DropExpiredValues(untilMillis, from));
     }
 
@@ -296,8 +298,8 @@ final class OwnStorage {
                 });
     }
 
-    /** Takes in what others gave this node; fails when one of the records was refused. */
-    Future<Void> receive(List<Record> records) {
+    @Override
+    public Future<Void> receive(List<Record> records) {
         if (records.isEmpty()) {
             return Future.succeededFuture();
         }

@@ -4,8 +4,11 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.Question;
 import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.members.ClockWatch;
 import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.StartupGate;
 import io.kvorum.replication.paxos.Proposer;
 import io.kvorum.request.ListAnswer;
@@ -27,36 +30,26 @@ import java.util.function.Supplier;
 final class RequestService {
     private final Coordinator coordinator;
     private final Proposer proposer;
-    private final StartupGate contact;
+    private final StartupGate startup;
     private final LevelWatch levels;
     private final ClockWatch clocks;
+    private final OwnStorage storage;
     private final ReplicationPorts ports;
     private final HandlerTable handlers = new HandlerTable("The coordinator of requests")
             .on(CoordinatorMessages.Read.class, this::read)
             .on(CoordinatorMessages.ForwardedRead.class, this::readForwarded)
             .on(CoordinatorMessages.Write.class, this::write);
 
-    /**
-     * Wires the service.
-     *
-     * @param contact lets requests in
-     * @param levels says what all members know
-     * @param clocks says whether this node can tell the time
-     * @param ports the time that requests may take
-     */
+    /** @param ports the time that requests may take */
     RequestService(
-            Coordinator coordinator,
-            Proposer proposer,
-            StartupGate contact,
-            LevelWatch levels,
-            ClockWatch clocks,
-            ReplicationPorts ports) {
-        this.ports = ports;
-        this.levels = levels;
-        this.clocks = clocks;
+            Coordinator coordinator, Proposer proposer, Members members, OwnStorage storage, ReplicationPorts ports) {
         this.coordinator = coordinator;
         this.proposer = proposer;
-        this.contact = contact;
+        this.startup = members.startup();
+        this.levels = members.levels();
+        this.clocks = members.clocks();
+        this.storage = storage;
+        this.ports = ports;
     }
 
     <A> Future<A> handle(Question<A> question) {
@@ -71,7 +64,7 @@ final class RequestService {
     }
 
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
-        contact.requireOpen();
+        startup.requireOpen();
         ReadRequest request = read.request();
         Level needed = request.isLinearizable()
                 ? Level.CONDITIONAL_WRITES
@@ -110,7 +103,7 @@ final class RequestService {
     }
 
     private Future<ReadAnswer> readForwarded(CoordinatorMessages.ForwardedRead read) {
-        contact.requireOpen();
+        startup.requireOpen();
         return clocks.onceCompared(() -> {
             clocks.requireTime();
             return proposer.readForwarded(read.key(), read.deadlineNanos());
@@ -118,16 +111,16 @@ final class RequestService {
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
-        contact.requireOpen();
+        startup.requireOpen();
         WriteRequest request = write.request();
         // Who forwards a write has asked already, and may have heard sooner that the level rose.
         Level needed = request.forwarded() ? Level.RELEASED : request.level();
         return onceKnown(
                 needed,
                 request.deadlineNanos(),
-                () -> contact.isOver()
+                () -> startup.isOver()
                         ? write(request)
-                        : contact.acquainted().compose(known -> clocks.onceCompared(() -> write(request))));
+                        : startup.acquainted().compose(known -> clocks.onceCompared(() -> write(request))));
     }
 
     private Future<WriteAnswer> write(WriteRequest request) {
@@ -140,11 +133,19 @@ final class RequestService {
     }
 
     Future<ListAnswer> list(CoordinatorMessages.ListKeys list) {
-        contact.requireOpen();
+        startup.requireOpen();
         ListRequest request = list.request();
         return onceKnown(Level.LISTS_AND_EXPIRY, request.deadlineNanos(), () -> {
             clocks.requireTime();
             return coordinator.list(request);
+        });
+    }
+
+    /** Lists this node's own keys for the coordinator of a list. */
+    Future<HeldKeys> listHeld(CoordinatorMessages.ListHeld list) {
+        return clocks.onceCompared(() -> {
+            clocks.requireTime();
+            return storage.keys(list.request(), list.deadlineNanos());
         });
     }
 }

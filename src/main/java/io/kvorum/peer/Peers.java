@@ -17,6 +17,8 @@ import io.kvorum.replication.members.IncarnationWatch;
 import io.kvorum.replication.members.LevelWatch;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.repair.Repair;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Ring;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * The links to all other members, kept in step with the topology, and the spreading of topologies: a node that hears of
  * a topology other than its own exchanges with whoever told it, until both hold the same.
  */
-public final class Peers implements TopologyListener {
+public final class Peers implements TopologyListener, Repair.Nodes {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final long FIRST_BACKOFF_MILLIS = 100;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
@@ -93,7 +95,6 @@ public final class Peers implements TopologyListener {
         this.http = new PeerHttp(
                 wire, settings, membership::topology, lifeWatch::lives, levelWatch::levels, entropy, this::observe);
         connect(membership.topology().members());
-        membership.addListener(this);
     }
 
     /** Sets who hears of the members' clocks. */
@@ -237,7 +238,12 @@ public final class Peers implements TopologyListener {
                 .map(reply -> PeerHttp.answer(call, question, reply));
     }
 
-    /** Has another member remove tombstones, or say whether they may be removed; see {@link PurgeRequest}. */
+    @Override
+    public Future<List<Boolean>> purge(Member member, ReservedPurgeRequest request) {
+        return ask(member, PeerCalls.PURGE_RESERVED, request);
+    }
+
+    @Override
     public Future<List<Boolean>> purge(String node, PurgeRequest request, long deadlineNanos) {
         long remaining = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime());
         return link(node)

@@ -6,7 +6,7 @@ import java.util.List;
 final class ClockMutants {
     private static final String CLOCK = "cluster/ClusterClock.java";
     private static final String COMPARISON = "cluster/ClockComparison.java";
-    private static final String WATCH = "node/ClockWatch.java";
+    private static final String WATCH = "replication/members/ClockWatch.java";
     private static final String REQUESTS = "node/RequestService.java";
     private static final String CONFIRMED = "ports.clock().isConfirmed()";
     private static final String SCHEDULES = "sim.ClockSchedulesTest";
@@ -40,7 +40,10 @@ final class ClockMutants {
                     .in(REQUESTS, "ends || request.changesEnd()", "request.changesEnd()")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-runs-round", "A node that cannot tell the time runs rounds.")
-                    .in("node/ClusterRounds.java", "clocks.requireTimeForRound();", "")
+                    .in(
+                            "replication/paxos/RoundCoordination.java",
+                            "shared.members().clocks().requireTimeForRound();",
+                            "")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-writes-ahead", "A node that is ahead in a dispute takes writes.")
                     .in(REQUESTS, "clocks.requireNotAhead();", "")

@@ -8,7 +8,7 @@ final class MemberMutants {
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
     private static final String COORDINATOR = "node/CoordinatorService.java";
     private static final String RENEWAL = "            ports.renewActor().run();\n";
-    private static final String BEHIND = "        transfer.lost();\n        storage.renewActor();\n";
+    private static final String BEHIND = "transfer.lost();\n                    storage.renewActor();\n";
 
     private static final String FOUNDING = "sim.FoundingTest";
     private static final String START_TOGETHER = "the founders of a random cluster all start together";

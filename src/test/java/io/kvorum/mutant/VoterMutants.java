@@ -49,7 +49,7 @@ final class VoterMutants {
                     .in("cluster/VotingRights.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
             Mutant.of("old-disk-is-the-same-voter", "A node that learns that it lost data keeps its vote.")
-                    .in("node/CoordinatorService.java", "voters().lost();", "")
+                    .in("node/CoordinatorService.java", "paxos.voters().lost();", "")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
             Mutant.of(
                             "confirmed-after-one-source",

@@ -84,7 +84,7 @@ class CoordinatorServiceTest {
         CoordinatorService service = started(both);
         assertThat(view.topology()).isEqualTo(both);
 
-        service.handle(new Leave("node2"));
+        service.matters().answer(new Leave("node2"));
 
         assertThat(seenAtTheGate).containsExactly(both);
         assertThat(view.topology().memberIds()).containsExactly("node1");

@@ -116,6 +116,7 @@ class NodeThreadsTest {
                     time.clock(),
                     Runnable::run,
                     entropy);
+            membership.addListener(peers);
             ReplicationSettings settings = new ReplicationSettings(
                     "node0",
                     new QuorumSpec(3, 2, 2),

@@ -96,7 +96,7 @@ class PeersTest {
                 SELF.id(), own, lives, 2, new ForgottenLives(), entropy, new ReadGate(SELF.id(), 3), known -> {});
         PeerSettings settings =
                 new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000);
-        return new Peers(
+        Peers peers = new Peers(
                 this::answered,
                 settings,
                 membership,
@@ -105,6 +105,8 @@ class PeersTest {
                 clock,
                 Runnable::run,
                 entropy);
+        membership.addListener(peers);
+        return peers;
     }
 
     @Test

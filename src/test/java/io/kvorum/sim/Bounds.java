@@ -32,14 +32,14 @@ final class Bounds {
         int peers = cluster.nodes().size() - 1;
         int mostCalls = peers * WAITING_BATCHES * cluster.settings().batchRecords();
         require(
-                coordinator.waitingCalls() <= mostCalls,
-                node.id() + " has " + coordinator.waitingCalls() + " calls waiting");
+                coordinator.peers().waiting() <= mostCalls,
+                node.id() + " has " + coordinator.peers().waiting() + " calls waiting");
         for (SimNode other : cluster.nodes()) {
             if (other == node) {
                 // What its full disk took back is kept whatever the setting.
                 continue;
             }
-            int waiting = coordinator.waitingRecords(other.id());
+            int waiting = coordinator.repair().redelivery().waiting(other.id());
             require(
                     waiting <= cluster.settings().hintRecords(),
                     node.id() + " keeps " + waiting + " records for " + other.id());

@@ -116,7 +116,8 @@ class EndingSessionsTest {
         cluster.time().run(120 * SECOND);
         assertThat(cluster.nodes().subList(0, 2)).allSatisfy(any -> {
             assertThat(any.process().storage().keyCount()).isZero();
-            assertThat(any.process().coordinator().waitingRecords("node3")).isZero();
+            assertThat(any.process().coordinator().repair().redelivery().waiting("node3"))
+                    .isZero();
         });
     }
 }

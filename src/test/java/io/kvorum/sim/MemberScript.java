@@ -210,7 +210,7 @@ final class MemberScript {
     }
 
     VotingStatus status(int at) {
-        return node(at).process().coordinator().voters().status();
+        return node(at).process().coordinator().paxos().voters().status();
     }
 
     /** Until these nodes go by a list that names just them. */

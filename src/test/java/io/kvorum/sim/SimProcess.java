@@ -122,7 +122,7 @@ final class SimProcess {
                                     NodeBus.Part.COORDINATOR,
                                     question -> coordinator == null
                                             ? discovery.handle(question)
-                                            : coordinator.handle(question));
+                                            : coordinator.matters().answer(question));
                     read.complete();
                 },
                 read::fail);
@@ -148,19 +148,11 @@ final class SimProcess {
     private Future<Void> begin(Arrival.Start start) {
         Promise<StartingState> read = Promise.promise();
         loop.run(() -> StartingState.read(stored, start, config), read::complete, read::fail);
-        return read.future()
-                .compose(starting -> {
-                    coordinator = new CoordinatorService(
-                            config,
-                            starting,
-                            address,
-                            view,
-                            ports,
-                            new CoordinatorService.Listeners(listener, listener));
-                    return coordinator.start();
-                })
-                .compose(started -> coordinator.introduce())
-                .onSuccess(known -> coordinator.open());
+        return read.future().compose(starting -> {
+            coordinator = new CoordinatorService(
+                    config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
+            return coordinator.start();
+        });
     }
 
     private void snapshotEvery(long millis) {
@@ -194,7 +186,7 @@ final class SimProcess {
 
     /** Null while not all members know conditional writes. */
     VotingStatus voting() {
-        return coordinator == null ? null : coordinator.voters().status();
+        return coordinator == null ? null : coordinator.paxos().voters().status();
     }
 
     ClusterClock clock() {

@@ -261,7 +261,8 @@ final class Simulation {
     /** Whether no node keeps a record that another one missed. */
     private boolean isDelivered() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
-                .allMatch(other -> node.process().coordinator().waitingRecords(other.id()) == 0));
+                .allMatch(other ->
+                        node.process().coordinator().repair().redelivery().waiting(other.id()) == 0));
     }
 
     /** What broke first explains more than what broke because of it. */
@@ -325,7 +326,8 @@ final class Simulation {
 
     private boolean isCompared() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
-                .noneMatch(other -> node.process().coordinator().isComparisonDue(other.id())));
+                .noneMatch(other ->
+                        node.process().coordinator().repair().antiEntropy().isDue(other.id())));
     }
 
     /** One read that hears of every replica makes them alike. */

@@ -15,18 +15,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether this node's disk was replaced or rolled back, by what the others remember of it, and remembers for
- * them. Every call between two nodes tells both sides' lives; what is new is on disk before the call counts.
- *
- * <p>A node that has just started does not know whether it holds what it once acknowledged. So it answers no reads before
- * a member that knew it earlier finds nothing wrong with it, or as many members as a joining node asks for, and W - 1 at the
- * least, never knew it. One that is behind takes a new life and receives all its ranges anew.
- *
- * <p>One witness is enough for reads, which ask others too, but not for the actor that a clean shutdown left: the witness may
- * have been away while this node, on a disk of which it now has an old copy, gave dots to others. So an actor is kept only once
- * every member has told what it knew before this start, and knows this start, lest the next copy find one who does not.
- *
- * <p>Used on the coordinator's event loop.
+ * Finds out whether this node's disk was replaced or rolled back, by what the others remember of it, and remembers for them. Used on
+ * the coordinator's event loop.
  */
 public final class IncarnationWatch implements TopologyListener {
     private final String self;

@@ -49,6 +49,10 @@ public final class Membership {
         return layout.topology();
     }
 
+    public Layout layout() {
+        return layout;
+    }
+
     public Ring ring() {
         return layout.ring();
     }

@@ -4,30 +4,30 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
-import io.kvorum.replication.paxos.voters.Voters;
+import io.kvorum.replication.paxos.voters.VoteGate;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
 /** Lets this node take those steps of rounds on which it has a vote. Used on the coordinator's loop. */
-public final class LocalAcceptor {
+final class LocalAcceptor {
     /** A round that has not written by then has lost its coordinator, or meets a disk that hangs. */
     private static final long LENT_MILLIS = 1_000;
 
-    private final Voters voters;
+    private final VoteGate voters;
     private final KeyQueues queues;
     private final Function<List<Step>, Future<List<Vote>>> storage;
 
     /** @param storage takes steps, and yields their votes when these are on disk */
-    public LocalAcceptor(Voters voters, KeyQueues queues, Function<List<Step>, Future<List<Vote>>> storage) {
+    LocalAcceptor(VoteGate voters, KeyQueues queues, Function<List<Step>, Future<List<Vote>>> storage) {
         this.voters = voters;
         this.queues = queues;
         this.storage = storage;
     }
 
     /** One vote for each step, in their order. */
-    public Future<List<Vote>> cast(List<Step> steps) {
+    Future<List<Vote>> cast(List<Step> steps) {
         List<KvorumException> refusals = new ArrayList<>(steps.size());
         List<Step> allowed = new ArrayList<>(steps.size());
         for (Step step : steps) {

@@ -4,7 +4,6 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
@@ -18,7 +17,6 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
@@ -46,18 +44,10 @@ public final class Proposer implements Rounds {
     /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
     private final KeyQueues reservedReads;
 
-    public Proposer(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            Supplier<Ring> ring,
-            RoundPorts rounds,
-            Hints hints,
-            LargeReads largeReads) {
-        HybridClock time =
-                new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
-        this.shared = new RoundCoordination.Shared(settings, ports, rounds, hints, time);
-        this.settings = settings;
-        this.ports = ports;
+    Proposer(RoundCoordination.Shared shared, Supplier<Ring> ring, LargeReads largeReads) {
+        this.shared = shared;
+        this.settings = shared.settings();
+        this.ports = shared.ports();
         this.ring = ring;
         this.largeReads = largeReads;
         this.linearizableReads = new KeyQueues(ports);
@@ -125,8 +115,9 @@ public final class Proposer implements Rounds {
                 .mintDot(key)
                 .compose(dot -> write(request, w, Proposal.of(request, dot), seen(request), own, decided)));
         return request.isConditional() || request.changesEnd()
-                ? queues().inTurn(key, request.deadlineNanos(), work)
-                : queues().writePlainly(key, request.deadlineNanos(), w, work, later -> replaced(request, later));
+                ? shared.queues().inTurn(key, request.deadlineNanos(), work)
+                : shared.queues()
+                        .writePlainly(key, request.deadlineNanos(), w, work, later -> replaced(request, later));
     }
 
     /** The answer to a write that took effect just before the one that made this state. It gets an ETag that no replica ever holds. */
@@ -252,7 +243,8 @@ public final class Proposer implements Rounds {
 
     /** Reads linearizably, in turn with the writes that this node coordinates. */
     private Future<ReadAnswer> readHere(String key, long deadlineNanos) {
-        return queues().read(
+        return shared.queues()
+                .read(
                         key,
                         deadlineNanos,
                         () -> withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos)
@@ -270,11 +262,7 @@ public final class Proposer implements Rounds {
     }
 
     private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return queues().inTurn(key, deadlineNanos, decided -> withMemory(key, deadlineNanos, work));
-    }
-
-    private KeyQueues queues() {
-        return shared.rounds().queues();
+        return shared.queues().inTurn(key, deadlineNanos, decided -> withMemory(key, deadlineNanos, work));
     }
 
     /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */

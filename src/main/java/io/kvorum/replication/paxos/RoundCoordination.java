@@ -1,5 +1,6 @@
 package io.kvorum.replication.paxos;
 
+import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -12,11 +13,13 @@ import io.kvorum.replication.Hints;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.paxos.voters.Voters;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
@@ -27,10 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * One request that goes by rounds. A majority of the key's replicas promises a timestamp and tells what it holds. Then the round
- * writes with that timestamp, if only what it found. A round that fails is followed by another one, until the deadline.
- */
+/** One request that goes by rounds: its steps and their retries, until the deadline. */
 final class RoundCoordination {
     private final String key;
     private final Proposal proposal;
@@ -41,7 +41,7 @@ final class RoundCoordination {
     private final ReplicationPorts ports;
     private final Promise<ReadAnswer> answer = Promise.promise();
 
-    private Voters.Electorate electorate;
+    private VoteGate.Electorate electorate;
     private HybridTimestamp floor = HybridTimestamp.ZERO;
     /** Of the step whose votes count; null between steps. */
     private VoteTally tally;
@@ -51,9 +51,30 @@ final class RoundCoordination {
     private int failedRounds;
     private String obstacle = "too few replicas answered in time";
 
-    /** What all rounds of one coordinator have in common. */
+    /**
+     * What all rounds of one coordinator have in common.
+     *
+     * @param queues where the requests of each key wait for their turn at this node
+     * @param pauses how long to wait after so many rounds of one request have failed
+     */
     record Shared(
-            ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, Hints hints, HybridClock time) {
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            RoundPorts rounds,
+            Members members,
+            VoteGate voters,
+            LocalAcceptor acceptor,
+            KeyQueues queues,
+            Hints hints,
+            HybridClock time,
+            Backoff pauses) {
+        /** Asks one replica, this node's own included. */
+        Future<Vote> vote(String node, Step step, long deadlineNanos) {
+            return node.equals(settings.self())
+                    ? acceptor.cast(List.of(step)).map(votes -> votes.get(0))
+                    : rounds.vote(node, step, deadlineNanos);
+        }
+
         int majority() {
             return QuorumLevel.QUORUM.resolve(settings.spec().n());
         }
@@ -106,7 +127,8 @@ final class RoundCoordination {
             return;
         }
         try {
-            electorate = shared.rounds().electorate(key);
+            shared.members().clocks().requireTimeForRound();
+            electorate = shared.voters().of(key);
         } catch (KvorumException none) {
             obstacle = none.getMessage();
             again(step);
@@ -152,7 +174,8 @@ final class RoundCoordination {
     private Versioned next(VoteTally votes, HybridTimestamp round) {
         Versioned found = votes.merged();
         Versioned next = proposal.next(found, round, votes.nowMillis(), votes.promiseFloorMillis());
-        return shared.rounds().purgesReservedKeys()
+        // From this level on reserved keys are purged early, so a round notes whether its key had plain writes.
+        return shared.members().levels().isReached(Level.PROMISE_FLOOR)
                 ? ReservedKeys.withPlainUntil(next, proposal.plainUntilMillis(found))
                 : next;
     }
@@ -176,8 +199,7 @@ final class RoundCoordination {
         tally = votes;
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         for (String node : asked) {
-            shared.rounds()
-                    .vote(node, node.equals(lender) ? step.borrowingTurn() : step, until)
+            shared.vote(node, node.equals(lender) ? step.borrowingTurn() : step, until)
                     .onComplete((said, failure) -> {
                         Vote vote = failure == null ? said : Vote.failed(failure);
                         note(node, step, vote);
@@ -247,7 +269,7 @@ final class RoundCoordination {
     }
 
     private void again(Runnable step) {
-        ports.scheduler().after(shared.rounds().pauseMillis(++failedRounds), () -> guarded(() -> attempt(step)));
+        ports.scheduler().after(shared.pauses().delayMillis(++failedRounds), () -> guarded(() -> attempt(step)));
     }
 
     /** Nothing is sent once the client has its answer: it may have heard that nothing was written. */

@@ -1,2 +1,23 @@
-/** Conditional writes and linearizable reads, by one Paxos register for each key. */
+/**
+ * Conditional writes and linearizable reads, by CASPaxos with hybrid timestamps as ballots. Begin at {@code Paxos}. The steps:
+ *
+ * <ol>
+ *   <li>A request waits for the turn of its key at the first replica that is up ({@code Proposer}, {@code KeyQueues}).
+ *   <li>If it changes nothing and a majority holds the same settled record, it ends without a round.
+ *   <li>Prepare: a majority of the key's voters promises a timestamp and tells what it holds ({@code RoundCoordination}, {@code
+ *       LocalAcceptor}).
+ *   <li>Accept: the proposer checks the condition against the latest record ({@code Proposal}), and writes with that timestamp. A
+ *       round that fails is followed by another one, until the deadline.
+ * </ol>
+ *
+ * <p>The invariants:
+ *
+ * <ol>
+ *   <li>A vote is on disk before it is told, and counts only under the voter list that its round names. See {@code voters}.
+ *   <li>A round writes even when its condition fails. Otherwise the answer could rest on a value that only one replica holds.
+ *   <li>A replica with a promise acknowledges no plain write. Such a write goes on as a round.
+ *   <li>A request keeps one dot through all its rounds, so it never takes effect twice.
+ *   <li>Safety depends neither on the queues nor on the clocks. The queues only keep rounds from refusing each other.
+ * </ol>
+ */
 package io.kvorum.replication.paxos;

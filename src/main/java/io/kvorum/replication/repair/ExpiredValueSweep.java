@@ -3,32 +3,24 @@ package io.kvorum.replication.repair;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.Retention;
-import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 
 /**
  * Frees the values of reserved keys once they have expired by every clock. Dot, timestamp and promise stay until {@link
  * ReservedKeyPurge} removes them. The node asks nobody, so this works while members are down. Used on the coordinator's loop.
  */
-public final class ExpiredValueSweep {
+final class ExpiredValueSweep {
     private static final long REST_MILLIS = 2;
 
     private final Retention retention;
     private final ReplicationPorts ports;
     private final BooleanSupplier enabled;
-    private final Storage storage;
+    private final RepairStorage storage;
     private Scheduler.Cancellable next = () -> {};
     private boolean stopped;
 
-    /** This node's records. */
-    @FunctionalInterface
-    public interface Storage {
-        /** See {@link ReservedRecords#dropExpiredValues}. */
-        Future<Integer> dropExpiredValues(long untilMillis, int from);
-    }
-
     /** @param enabled whether all members know that such a tombstone wins over the value, and this node knows the time */
-    public ExpiredValueSweep(Retention retention, ReplicationPorts ports, BooleanSupplier enabled, Storage storage) {
+    ExpiredValueSweep(Retention retention, ReplicationPorts ports, BooleanSupplier enabled, RepairStorage storage) {
         this.retention = retention;
         this.ports = ports;
         this.enabled = enabled;
@@ -36,12 +28,12 @@ public final class ExpiredValueSweep {
     }
 
     /** Begins to look for such values; to be called once. */
-    public void start() {
+    void start() {
         later(Forgetting.EVERY_MILLIS, 0);
     }
 
     /** Frees nothing more. */
-    public void stop() {
+    void stop() {
         stopped = true;
         next.cancel();
     }

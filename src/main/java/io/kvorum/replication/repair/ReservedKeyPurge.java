@@ -4,84 +4,80 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.ring.Ring;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Level;
 import io.kvorum.version.ReservedKeys;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Frees the memory of reserved keys soon after they have expired or were deleted. Idempotency keys and a lock for each order would
- * fill a node long before {@link TombstonePurge} comes to them.
- *
- * <ol>
- *   <li>{@link ExpiredValueSweep} leaves a tombstone in place of each value that has expired.
- *   <li>A node finds reserved keys without a value that have been unused for longer than any request takes.
- *   <li>Every member raises its promise floor above these keys, on disk, and says whether it holds nothing else of them.
- *   <li>If all members say so, each removes the keys. A removal that reaches only some members is finished by a later walk.
- * </ol>
- *
- * <p>The invariants:
- *
- * <ol>
- *   <li>All members must agree, not only a quorum. A conditional write of unknown outcome may lie on the silent one, and would take
- *       effect after its condition has ceased to hold.
- *   <li>A member that holds nothing raises its floor too. Otherwise it would take the late step that the others refuse.
- *   <li>The floor refuses steps of rounds, and copies of reserved values. It never hides a record that a replica holds.
- *   <li>A request whose first attempt lies below the floor is not tried again. The key that showed its outcome may be gone.
- *   <li>A key that had a plain write stays as long as that write could come back; see {@link ReservedKeys}.
- *   <li>The floor stays a whole request behind the clock. So no plain write is acknowledged below it, where a tombstone that another
- *       replica still holds would win over it.
- * </ol>
- *
- * <p>Used on the coordinator's loop.
+ * fill a node long before {@link TombstonePurge} comes to them. Used on the coordinator's loop.
  */
-public final class ReservedKeyPurge {
+final class ReservedKeyPurge {
     /** Floors are whole seconds, so that one walk seldom has to write the floor more than once. */
     private static final long FLOOR_STEP_MILLIS = 1_000;
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
-    private final Host host;
-    private final Supplier<Ring> ring;
+    private final Repair.Host host;
+    private final Membership membership;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
 
-    /** The node that the purge is a part of. */
-    public interface Host {
-        /** Whether this node can take part at present. */
-        boolean mayPurge();
-
-        /** Leads over this node's reserved keys that hold no value and have been unused since that time, in milliseconds since 1970. */
-        RecordWalk unusedKeys(long sinceMillis);
-
-        /** Asks a member, this node included; yields what {@link ReservedPurgeRequest} says. */
-        Future<List<Boolean>> ask(String node, ReservedPurgeRequest request);
-
-        /** Brings the key's replicas together. */
-        Future<?> repair(String key);
-    }
-
-    /** @param ring the ring of the topology in force */
-    public ReservedKeyPurge(ReplicationSettings settings, ReplicationPorts ports, Host host, Supplier<Ring> ring) {
+    ReservedKeyPurge(ReplicationSettings settings, ReplicationPorts ports, Repair.Host host) {
         this.settings = settings;
         this.ports = ports;
         this.host = host;
-        this.ring = ring;
+        this.membership = host.members().membership();
+    }
+
+    /**
+     * Whether the cluster has the level for it, and this node knows the time. Where siblings are kept, promises mean nothing, and such
+     * keys go as all others do.
+     */
+    boolean mayRemove() {
+        return settings.policy() == ConflictPolicy.LWW
+                && host.members().levels().isReached(Level.PROMISE_FLOOR)
+                && ports.clock().isConfirmed();
+    }
+
+    /** Not while the voters change or key ranges are on their way here: a node that nobody asked could hand an old value over. */
+    private boolean mayPurge() {
+        return mayRemove() && host.paxos().gate().isAtRest() && host.transfer().isAtRest();
+    }
+
+    /** Answers a member, this node included, as {@link ReservedPurgeRequest} says. */
+    Future<List<Boolean>> answer(ReservedPurgeRequest request) {
+        return mayPurge()
+                ? host.storage().purge(request).map(answers -> mayPurge() ? answers : null)
+                : Future.succeededFuture();
+    }
+
+    private Future<List<Boolean>> ask(String node, ReservedPurgeRequest request) {
+        return node.equals(settings.self())
+                ? answer(request)
+                : membership
+                        .topology()
+                        .find(node)
+                        .map(member -> host.peers().purge(member, request))
+                        .orElseGet(Future::succeededFuture);
     }
 
     /** Begins to look for such keys, unless tombstones are kept for ever; to be called once. */
-    public void start() {
+    void start() {
         if (settings.retention().isLimited()) {
             next = ports.scheduler().after(Forgetting.EVERY_MILLIS, this::begin);
         }
     }
 
     /** Removes nothing more. */
-    public void stop() {
+    void stop() {
         next.cancel();
         if (walk != null) {
             walk.stop();
@@ -92,7 +88,7 @@ public final class ReservedKeyPurge {
         // A member whose clock is behind by all that is allowed must still accept the floor.
         long behind = settings.retention().forgettableMillis(ports.clock().wallMillis());
         long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
-        walk = new PacedWalk(ports, host.unusedKeys(since), new Visit(ring.get()));
+        walk = new PacedWalk(ports, host.storage().unusedReservedKeys(since), new Visit(membership.ring()));
         walk.start();
     }
 
@@ -145,7 +141,7 @@ public final class ReservedKeyPurge {
         private Future<?> repair(List<String> keys, Set<String> agreed) {
             return Future.join(keys.stream()
                     .filter(key -> !agreed.contains(key))
-                    .map(host::repair)
+                    .map(host.coordinator()::repair)
                     .toList());
         }
 
@@ -154,7 +150,7 @@ public final class ReservedKeyPurge {
             Set<String> agreed = new LinkedHashSet<>(request.keys());
             List<Future<Boolean>> answered = new ArrayList<>();
             for (String node : by.nodes()) {
-                answered.add(host.ask(node, request).otherwiseEmpty().map(answers -> {
+                answered.add(ask(node, request).otherwiseEmpty().map(answers -> {
                     if (answers == null) {
                         part.failed(node);
                         return false;
@@ -178,8 +174,8 @@ public final class ReservedKeyPurge {
         @Override
         public boolean isDone() {
             return someAreSilent
-                    || ring.get() != by
-                    || !host.mayPurge()
+                    || membership.ring() != by
+                    || !mayPurge()
                     || !by.nodes().stream().allMatch(ports.replicas()::admits);
         }
 

@@ -6,6 +6,7 @@ import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
 import io.kvorum.ring.Placement;
@@ -17,22 +18,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Brings this node the records of key ranges that a change of the topology gave it, and keeps it from answering reads of
- * them before it has them.
- *
- * <p>The <em>settled</em> topology is the last one for which this node is known to hold all its ranges. What it gained
- * since is pulled from everybody who may have it. Every acknowledged write is on W replicas, so when all sources but
- * W - 1 have given what they have, at least one of them had it; the others are asked on in the background. A source that
- * lost its own data, or has not received yet what one who left long ago had, may have been that one: it counts once it holds
- * all its ranges, and never when it went before that. One that has left and is silent is not waited for when the members hold
- * all that it had.
- *
- * <p>The sources learn the topology in force before they give anything. A write that was under way there under the old
- * one is checked against the new replicas when it ends ({@code MovedReplicas}), so none falls between the pull and the ack.
- *
- * <p>Used on the coordinator's event loop.
+ * The entry to this folder: decides what this node pulls after a change of the topology, and keeps it from answering reads of that
+ * meanwhile. Used on the coordinator's event loop.
  */
-public final class RangeTransfer implements TopologyListener {
+public final class RangeTransfer implements Subsystem, TopologyListener {
     private final ReplicationSettings settings;
     private final Placement placement;
     private final ReadGate readGate;
@@ -76,7 +65,7 @@ public final class RangeTransfer implements TopologyListener {
         return current.find(id).orElse(null);
     }
 
-    /** Takes up what a stop interrupted; to be called once, before this node answers anybody. */
+    @Override
     public void start(Topology inForce, Ring ring) {
         // What was passed over before a restart is not remembered, so it may be all that there ever was.
         readGate.passOver(SkippedEpochs.between(settings.self(), 0, settled));
@@ -109,7 +98,7 @@ public final class RangeTransfer implements TopologyListener {
         return readGate.isConfirmed() && (run == null || run.isOver());
     }
 
-    /** Pulls no more. */
+    @Override
     public void stop() {
         if (run != null) {
             run.stop();

@@ -12,11 +12,19 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Answers rounds by what {@link VoterWatch} has on disk. Asked with every step, so it works out a state only once. */
-public final class VoteGate implements Voters {
+public final class VoteGate {
     private final VoterWatch watch;
     private final Supplier<Ring> members;
     private final ReadGate readGate;
     private View view;
+
+    /**
+     * The replicas of a key by one voter list.
+     *
+     * @param list tells the voter list from every other one: at most 64 letters, digits, dots and dashes
+     * @param nodes in preference order
+     */
+    public record Electorate(String list, List<String> nodes) {}
 
     /** What follows from one state of the voter and one member list. */
     private record View(
@@ -72,7 +80,11 @@ public final class VoteGate implements Voters {
         return view;
     }
 
-    @Override
+    /**
+     * Whom a round asks that begins now.
+     *
+     * @throws KvorumException VOTERS_UNAVAILABLE when this node has no voter list, or its member list gives the key other replicas
+     */
     public Electorate of(String key) {
         View now = view();
         List<String> replicas = now == null ? null : now.replicas(key);
@@ -82,7 +94,7 @@ public final class VoteGate implements Voters {
         return new Electorate(now.list(), replicas);
     }
 
-    @Override
+    /** Why this node has no vote on the key by that list now; null when it has one. */
     public KvorumException refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {

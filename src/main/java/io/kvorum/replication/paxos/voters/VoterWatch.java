@@ -10,12 +10,15 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Makes the voter list follow the member list. Whenever this node has news it tells the others, and takes the step that their answers
@@ -65,23 +66,27 @@ public final class VoterWatch {
 
     private final LongAdder refusals = new LongAdder();
 
-    /**
-     * The node that the watch is a part of.
-     *
-     * @param policy where siblings are kept, reserved keys are keys like all others
-     * @param topology the member list in force
-     * @param levelReached whether all members know conditional writes; nothing is sent or written before
-     * @param trusted whether it is known if the node holds what it once acknowledged
-     */
+    /** The node that the watch is a part of. */
     public record Host(
-            String id,
-            Placement placement,
-            ConflictPolicy policy,
-            Supplier<Topology> topology,
-            BooleanSupplier levelReached,
-            BooleanSupplier trusted,
-            Scheduler scheduler,
-            Entropy entropy) {}
+            ReplicationSettings settings, Placement placement, Members members, Scheduler scheduler, Entropy entropy) {
+        String id() {
+            return settings.self();
+        }
+
+        Topology topology() {
+            return members.membership().topology();
+        }
+
+        /** Whether all members know conditional writes; nothing is sent or written before. */
+        boolean levelReached() {
+            return members.levels().isReached(Level.CONDITIONAL_WRITES);
+        }
+
+        /** Whether it is known if the node holds what it once acknowledged. */
+        boolean trusted() {
+            return members.incarnations().isConfirmed();
+        }
+    }
 
     /** @param stored as it is on disk; null when there is nothing */
     public VoterWatch(Host host, VoterState stored, VoterPorts ports) {
@@ -95,11 +100,14 @@ public final class VoterWatch {
 
     /**
      * Nobody asks a node that has left before reserved keys are purged. If it came back with its copies, they would undo deletes. So they
-     * go before it remembers the list, and thereby before it can become a voter again.
+     * go before it remembers the list, and thereby before it can become a voter again. Where siblings are kept, reserved keys are
+     * keys like all others.
      */
     private Future<Void> save(VoterState next) {
         VoterState now = state();
-        return now != null && host.policy() == ConflictPolicy.LWW && now.lists().releases(host.id(), next.lists())
+        return now != null
+                        && host.settings().policy() == ConflictPolicy.LWW
+                        && now.lists().releases(host.id(), next.lists())
                 ? ports.discardReservedKeys().compose(discarded -> ports.save(next))
                 : ports.save(next);
     }
@@ -119,11 +127,11 @@ public final class VoterWatch {
     }
 
     private boolean takesPart() {
-        return !stopped && host.levelReached().getAsBoolean() && host.trusted().getAsBoolean() && state() != null;
+        return !stopped && host.levelReached() && host.trusted() && state() != null;
     }
 
     private Report report() {
-        Topology topology = host.topology().get();
+        Topology topology = host.topology();
         return new Report(
                 state().rights(), topology.memberIds(), topology.departed().size());
     }
@@ -148,7 +156,7 @@ public final class VoterWatch {
     public void beat() {
         long quiet = ++beats - Math.max(newsBeat, refusalBeat);
         if (takesPart() && (quiet <= EAGER_BEATS || beats % SLOW_BEATS == 0)) {
-            Topology topology = host.topology().get();
+            Topology topology = host.topology();
             StatusTally tally = exchange.tally(report());
             // A node that has left still takes clients' requests, and nobody tells it of later lists.
             boolean curious = !tally.isAtRest() || !topology.isMember(host.id());
@@ -161,7 +169,7 @@ public final class VoterWatch {
 
     /** To be called when something has changed that the {@link Host} tells. */
     public void advance() {
-        if (!stepDue && !stopped && host.levelReached().getAsBoolean()) {
+        if (!stepDue && !stopped && host.levelReached()) {
             stepDue = true;
             host.scheduler().after(0, this::step);
         }
@@ -170,7 +178,7 @@ public final class VoterWatch {
     private void step() {
         stepDue = false;
         if (!takesPart()) {
-            if (!stopped && host.trusted().getAsBoolean() && file.isIdle()) {
+            if (!stopped && host.trusted() && file.isIdle()) {
                 file.create();
             }
             show(VoterLists.NONE, StallReason.STARTING);
@@ -295,7 +303,7 @@ public final class VoterWatch {
      * cannot replace them.
      */
     private Future<VoterState> learn(Report theirs) {
-        Topology topology = host.topology().get();
+        Topology topology = host.topology();
         String node = theirs.voter().id();
         boolean counts = state().lists().isEmpty()
                 ? topology.knows(node)

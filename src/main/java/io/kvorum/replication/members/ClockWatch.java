@@ -1,54 +1,63 @@
-package io.kvorum.node;
+package io.kvorum.replication.members;
 
 import io.kvorum.cluster.ClockState;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.peer.Peers;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.members.Membership;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Feeds the {@link ClusterClock} with the answers to pings, holds requests back until the clocks are compared, and refuses those that need
  * a time which the node does not have. Used on the coordinator's loop.
  */
-final class ClockWatch implements TopologyListener {
-    private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
-
+public final class ClockWatch implements TopologyListener {
     private final String self;
     private final ClusterClock clock;
-    private final Peers peers;
+    private final Ports ports;
     private List<String> others;
     /** What requests wait for; null while none does. */
     private Promise<Void> compared;
 
-    private ClockState logged = ClockState.OK;
+    private ClockState reported = ClockState.OK;
 
-    ClockWatch(String self, ClusterClock clock, Peers peers, Membership membership) {
+    /** Leads to the other members, and to the log. */
+    public interface Ports {
+        /** Pings every member, and passes the answers to {@link ClockWatch#hear}; never fails. */
+        Future<Void> pingAll();
+
+        /** Whether the last call to the member succeeded. */
+        boolean reachable(String member);
+
+        /** The clock's state has become alarming, or right again. */
+        void clockChanged(ClockState state);
+    }
+
+    ClockWatch(String self, ClusterClock clock, Topology topology, Ports ports) {
         this.self = self;
         this.clock = clock;
-        this.peers = peers;
-        changed(membership.topology(), membership.ring(), membership.ring());
-        membership.addListener(this);
-        peers.onClock(this::hear);
+        this.ports = ports;
+        compareWith(topology);
     }
 
     @Override
     public void changed(Topology after, Ring before, Ring now) {
-        others = after.memberIds().stream().filter(id -> !id.equals(self)).toList();
+        compareWith(after);
+    }
+
+    private void compareWith(Topology topology) {
+        others = topology.memberIds().stream().filter(id -> !id.equals(self)).toList();
         clock.members(others);
     }
 
-    private void hear(String member, OptionalLong wallMillis, long askedNanos) {
+    /** Takes a member's answer to a ping; its time is empty when its version does not tell it. */
+    public void hear(String member, OptionalLong wallMillis, long askedNanos) {
         clock.hear(member, wallMillis, askedNanos);
         if (compared != null && !isComparisonDue()) {
             release(compared);
@@ -56,13 +65,13 @@ final class ClockWatch implements TopologyListener {
     }
 
     /** Whether the node's time lacks a majority, and a member that may answer has not told its clock. */
-    boolean isComparisonDue() {
+    public boolean isComparisonDue() {
         return !clock.state().hasMajority()
-                && others.stream().anyMatch(member -> peers.reachable(member) && !clock.hasHeard(member));
+                && others.stream().anyMatch(member -> ports.reachable(member) && !clock.hasHeard(member));
     }
 
     /** Does the work at once, but after a start or a jump of the clock only when the members have been asked for theirs. */
-    <T> Future<T> onceCompared(Supplier<Future<T>> work) {
+    public <T> Future<T> onceCompared(Supplier<Future<T>> work) {
         if (compared == null && !isComparisonDue()) {
             return work.get();
         }
@@ -71,7 +80,7 @@ final class ClockWatch implements TopologyListener {
             Promise<Void> begun = Promise.promise();
             compared = begun;
             awaited = begun;
-            peers.pingAll().onComplete(asked -> release(begun));
+            ports.pingAll().onComplete(asked -> release(begun));
         }
         return awaited.future().compose(done -> work.get());
     }
@@ -84,23 +93,23 @@ final class ClockWatch implements TopologyListener {
         }
     }
 
-    /** @throws KvorumException UNAVAILABLE when the node has no time by which it could end a value */
-    void requireTime() {
+    /** Throws UNAVAILABLE when the node has no time by which it could end a value */
+    public void requireTime() {
         if (clock.state().isTimeUnknown()) {
             throw refusal(clock.status().detail());
         }
     }
 
     /** The same for a round, which cannot be taken back and therefore does not begin while a comparison is due. */
-    void requireTimeForRound() {
+    public void requireTimeForRound() {
         requireTime();
         if (isComparisonDue()) {
             throw refusal("It has yet to compare its clock with those of the other members.");
         }
     }
 
-    /** @throws KvorumException UNAVAILABLE when the members that dispute the clock would refuse the timestamp of a write */
-    void requireNotAhead() {
+    /** Throws UNAVAILABLE when the members that dispute the clock would refuse the timestamp of a write */
+    public void requireNotAhead() {
         if (clock.state() == ClockState.DISPUTED && clock.offsetMillis() > 0) {
             requireTime();
         }
@@ -111,18 +120,12 @@ final class ClockWatch implements TopologyListener {
         return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " cannot tell the time. " + why);
     }
 
-    /** Logs a change of the clock's state; to be called now and then. */
+    /** Tells of a change of the clock's state; to be called now and then. */
     void report() {
         ClockState state = clock.state();
-        if (state == logged || isComparisonDue()) {
-            return;
-        }
-        if (state.isAlarming()) {
-            LOG.warn("{}", clock.status().detail());
-            logged = state;
-        } else if (state == ClockState.OK) {
-            LOG.info("The node's clock agrees with most members again");
-            logged = state;
+        if (state != reported && !isComparisonDue() && (state.isAlarming() || state == ClockState.OK)) {
+            ports.clockChanged(state);
+            reported = state;
         }
     }
 }

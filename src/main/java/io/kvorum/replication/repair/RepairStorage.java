@@ -1,0 +1,40 @@
+package io.kvorum.replication.repair;
+
+import io.kvorum.replication.Replicas;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** This node's records, as repair sees them. */
+public interface RepairStorage {
+    /** Shows this node's records; see {@link RecordWalk}. */
+    Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor);
+
+    /** Shows those that hold no value and were written before, in milliseconds since 1970. */
+    RecordWalk tombstones(long deletedBefore);
+
+    /** Shows those that nobody has to know of after that time, in milliseconds since 1970. */
+    RecordWalk ended(long untilMillis);
+
+    /** Shows the reserved keys that hold no value and have been unused since that time. */
+    RecordWalk unusedReservedKeys(long sinceMillis);
+
+    /** Removes a record unless it has changed; yields whether it did. */
+    Future<Boolean> remove(Replicas.Held held);
+
+    /** Removes a record that nobody has to know of any more, unless it has changed; yields whether it did. */
+    Future<Boolean> forget(Replicas.Held held);
+
+    /** Removes tombstones, or says whether they may be removed. */
+    Future<List<Boolean>> purge(PurgeRequest request);
+
+    /** Removes reserved keys, or says whether they may be removed. */
+    Future<List<Boolean>> purge(ReservedPurgeRequest request);
+
+    /** Takes in what others gave this node; fails when one of the records was refused. */
+    Future<Void> receive(List<Record> records);
+
+    /** See {@link ReservedRecords#dropExpiredValues}. */
+    Future<Integer> dropExpiredValues(long untilMillis, int from);
+}
