@@ -15,7 +15,7 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
@@ -57,6 +57,7 @@ class ArchitectureTest {
             "tls",
             "protocol",
             "peer",
+            "gateway",
             "http",
             "node",
             "client",
@@ -100,7 +101,7 @@ class ArchitectureTest {
         return describe(description, type -> pattern.matcher(type.getFullName()).matches());
     }
 
-    private static DescribedPredicate<JavaCall<?>> callTo(String description, Pattern pattern) {
+    private static DescribedPredicate<JavaAccess<?>> callTo(String description, Pattern pattern) {
         return describe(description, call -> pattern.matcher(call.getTargetOwner()
                                 .getFullName() + "." + call.getTarget().getName())
                 .matches());
@@ -172,6 +173,42 @@ class ArchitectureTest {
                         "a constructor of Ring",
                         access -> access.getTargetOwner().isEquivalentTo(Ring.class)
                                 && access.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)))
+                .check(CLASSES);
+    }
+
+    @Test
+    void only_the_gateway_checks_rights_to_keys() {
+        Pattern checks = Pattern.compile("io\\.kvorum\\.access\\."
+                + "(Caller\\.(require|requireSight|listable)|Rights\\.(mayRead|mayWrite|readableUnder))");
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.kvorum.access", "io.kvorum.gateway")
+                .should()
+                .accessTargetWhere(callTo("a check of rights to keys", checks))
+                .check(CLASSES);
+    }
+
+    @Test
+    void no_route_passes_the_gateway_by() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.kvorum.http..", "io.kvorum.gateway..")
+                .and()
+                .haveNameNotMatching("io\\.kvorum\\.gateway\\.(Gateway|ListWalk)")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.kvorum\\.bus\\.CoordinatorMessages\\$(Read|Write|ListKeys)")
+                .check(CLASSES);
+    }
+
+    @Test
+    void the_gateway_knows_nothing_of_http() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.kvorum.gateway..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.vertx.core.http..", "io.vertx.ext.web..", "io.netty.handler..")
                 .check(CLASSES);
     }
 

@@ -5,6 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +60,7 @@ public record Caller(Kind kind, String name, Rights rights) {
         if (!rights.mayRead(key)
                 && (conflicts == ConflictPolicy.SIBLINGS
                         || options.has(RequestFields.RETURN_BODY)
-                        || RequestFields.CONDITIONS.stream().anyMatch(condition -> options.get(condition) != null))) {
+                        || WriteRequest.isConditional(options))) {
             throw lacks(
                     Rights.READ,
                     " for this key, which a write needs when its answer may show what is stored: with a condition, with the"

@@ -68,7 +68,7 @@ public final class JsonObjects {
      *
      * @throws KvorumException INVALID_REQUEST when it is not of this shape
      */
-    static JsonFields fields(JsonObject object, JsonShape shape) {
+    public static JsonFields fields(JsonObject object, JsonShape shape) {
         Map<String, Object> members = object.getMap();
         Object value = members.get(RequestFields.VALUE.name());
         if (value instanceof String || !members.containsKey(RequestFields.VALUE.name())) {

@@ -2,7 +2,7 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.guard.Need;
+import io.kvorum.gateway.auth.Need;
 import io.kvorum.http.server.Audience;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

@@ -4,12 +4,13 @@ import io.kvorum.bus.CoordinatorMessages.GetCluster;
 import io.kvorum.bus.StatusMessages.GetClusterStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.guard.Need;
+import io.kvorum.gateway.auth.Need;
 import io.kvorum.http.guard.WebPages;
 import io.kvorum.http.server.Audience;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.request.KeyChecksum;
+import io.kvorum.request.Operation;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -65,8 +66,8 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         path(Audience.DATA, "/kv/:key")
                 .get(Need.READ, keys::get)
                 .put(Need.WRITE, keys::put)
-                .delete(Need.WRITE, keys::delete)
-                .patch(Need.WRITE, keys::patch);
+                .delete(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.DELETE, exchange))
+                .patch(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.PATCH, exchange));
 
         path(Audience.NODES, "/internal/fetch/:key").get(Need.MEMBER_OR_READ, internal::fetch);
         Map<String, ApiPath> calls = new HashMap<>();

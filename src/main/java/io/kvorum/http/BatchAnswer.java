@@ -1,25 +1,19 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.Batch;
-import io.kvorum.bus.BatchItem;
-import io.kvorum.bus.KeyRequests;
-import io.kvorum.http.server.ServerLoad;
+import io.kvorum.gateway.Batch;
+import io.kvorum.gateway.BatchItem;
 import io.kvorum.json.JsonBytes;
-import io.kvorum.port.Scheduler;
-import io.kvorum.request.Operation;
-import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Runs the items of one request, and puts their answers together as the items were. A short answer is sent as a whole. A longer one is
  * sent while it is made, and while its reader does not take it no further item begins. Used on one event loop.
  */
-final class BatchAnswer implements Batch.Surroundings {
+final class BatchAnswer implements Batch.Transport {
     /** An answer of fewer bytes waits for its end. */
     private static final int SHORT_BYTES = 64 * 1024;
     /** So much may wait for the client. Some send all of their items before they read the first answer. */
@@ -44,9 +38,6 @@ final class BatchAnswer implements Batch.Surroundings {
 
     private final CharSequence type;
     private final boolean array;
-    private final ServerLoad load;
-    private final Scheduler scheduler;
-    private final Turnstile large;
     private final Batch batch;
     private final Promise<Answer> answer = Promise.promise();
     private final ByteArrayOutputStream ready = new ByteArrayOutputStream();
@@ -60,37 +51,25 @@ final class BatchAnswer implements Batch.Surroundings {
     /**
      * Nothing has begun.
      *
-     * @param others options that hold where an item does not say otherwise
-     * @param type of the answer
-     * @param array whether the answers stand in an array, else each is a line
+     * @param batch makes the batch whose transport this is
+     * @param type of the answer: in JSON the answers stand in an array, in NDJSON each is a line
      */
-    BatchAnswer(
-            KeyRequests requests,
-            Function<Operation, RequestOptions> others,
-            String requestId,
-            CharSequence type,
-            boolean array,
-            ServerLoad load,
-            Scheduler scheduler,
-            Turnstile large) {
+    BatchAnswer(Function<Batch.Transport, Batch> batch, String type) {
         this.type = type;
-        this.array = array;
-        this.load = load;
-        this.scheduler = scheduler;
-        this.large = large;
-        this.batch = new Batch(requests, others, requestId, this);
+        this.array = type.equals(MediaType.JSON_NAME);
+        this.batch = batch.apply(this);
     }
 
     /** Begins with the items; fails when there could not be any. */
     Future<Answer> run(BatchSource items) {
         source = items;
-        goOn();
+        advance();
         return answer.future();
     }
 
     /** To be called when the source has more items, or has ended. */
-    void goOn() {
-        batch.goOn();
+    void advance() {
+        batch.advance();
         tell(false);
     }
 
@@ -115,39 +94,9 @@ final class BatchAnswer implements Batch.Surroundings {
         return ready.size() < MOST_BYTES;
     }
 
-    /** Half of the places are left to single requests. */
-    @Override
-    public boolean begin() {
-        return load.requests() < load.mostRequests() / 2 && load.beginRequest();
-    }
-
-    @Override
-    public void ended() {
-        load.endRequest();
-    }
-
-    @Override
-    public Future<byte[]> pass(int valueBytes, long timeoutMillis, Supplier<Future<byte[]>> work) {
-        return large.pass(valueBytes, timeoutMillis, work);
-    }
-
-    @Override
-    public void keep(int answerBytes, boolean surely) {
-        if (answerBytes > SHORT_BYTES) {
-            if (surely) {
-                load.bodies().takeAnyway(answerBytes);
-            } else {
-                load.bodies().take(answerBytes);
-            }
-        }
-    }
-
     /** Each answer ends its line, also in an array: a person may look at it. */
     @Override
     public void answer(byte[] line) {
-        if (line.length > SHORT_BYTES) {
-            load.bodies().giveBack(line.length);
-        }
         if (array) {
             ready.writeBytes(begun ? NEXT : OPEN);
             ready.write(line, 0, line.length - 1);
@@ -156,11 +105,6 @@ final class BatchAnswer implements Batch.Surroundings {
         }
         begun = true;
         tell(false);
-    }
-
-    @Override
-    public void soon(Runnable task) {
-        scheduler.soon(task);
     }
 
     /**
@@ -203,7 +147,7 @@ final class BatchAnswer implements Batch.Surroundings {
     private Future<byte[]> rest() {
         Promise<byte[]> next = Promise.promise();
         waiting = next;
-        goOn();
+        advance();
         return next.future();
     }
 

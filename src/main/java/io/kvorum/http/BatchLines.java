@@ -1,7 +1,7 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.BatchItem;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.BatchItem;
 import io.kvorum.http.server.BodyLines;
 
 /** Items that come line by line, while the first of them are answered. */

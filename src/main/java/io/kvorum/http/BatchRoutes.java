@@ -1,12 +1,10 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.BatchItem;
-import io.kvorum.bus.KeyRequests;
-import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.server.ServerLoad;
+import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.Gateway;
 import io.kvorum.json.ArrayItems;
 import io.kvorum.json.LineItems;
 import io.kvorum.port.Scheduler;
@@ -14,23 +12,14 @@ import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
-import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Many reads and writes in one request: {@code POST /kv}. */
 final class BatchRoutes {
-    private static final Map<Operation, KeyOptions> OPTIONS = Stream.of(
-                    Operation.GET, Operation.PUT, Operation.DELETE, Operation.PATCH)
-            .collect(Collectors.toUnmodifiableMap(Function.identity(), KeyOptions::new));
-
     private static final String WHAT = "The body";
 
     /** From a client that cannot know whether a proxy is on the way, and reads no answer before it has sent all. */
@@ -39,36 +28,16 @@ final class BatchRoutes {
     /** So much is checked in one turn of the loop. */
     private static final int CHECKED_BYTES = 256 * 1024;
 
-    private final KeyRequests requests;
-    private final ServerLoad load;
+    private final Gateway gateway;
     private final Scheduler scheduler;
-    private final Turnstile large;
-    private final ConflictPolicy conflicts;
     private final int maxBody;
     private final int maxLine;
 
-    /** @param large lets large values pass, those of single requests too */
-    BatchRoutes(KeyRequests requests, KvorumConfig config, ServerLoad load, Scheduler scheduler, Turnstile large) {
-        LimitsConfig limits = config.limits();
-        this.conflicts = config.conflicts();
-        this.requests = requests;
-        this.load = load;
+    BatchRoutes(Gateway gateway, LimitsConfig limits, Scheduler scheduler) {
+        this.gateway = gateway;
         this.scheduler = scheduler;
-        this.large = large;
         this.maxBody = limits.batchBytes();
         this.maxLine = limits.valueJsonBytes();
-    }
-
-    /** How the items stand in the body, and their answers in the answer. */
-    private enum Form {
-        ARRAY(MediaType.JSON_NAME),
-        LINES(MediaType.NDJSON_NAME);
-
-        private final String type;
-
-        Form(String type) {
-            this.type = type;
-        }
     }
 
     Future<Answer> post(Exchange exchange) {
@@ -79,11 +48,11 @@ final class BatchRoutes {
         Accept accept = Accept.of(exchange);
         exchange.requireBody();
         if (type.name().equals(MediaType.NDJSON_NAME)) {
-            BatchAnswer answer = answer(exchange, others, accept, Form.LINES);
+            BatchAnswer answer = answer(exchange, others, accept, MediaType.NDJSON_NAME);
             return isReadFirst(exchange)
                     ? exchange.body(maxBody)
                             .compose(body -> answer.run(new GivenItems(lines(JsonBodies.withoutMark(body)))))
-                    : answer.run(new BatchLines(exchange.lines(maxLine, answer::goOn)));
+                    : answer.run(new BatchLines(exchange.lines(maxLine, answer::advance)));
         }
         boolean unsaid = header == null || type.name().equals(MediaType.FORM_NAME);
         if (!unsaid && !type.isJson()) {
@@ -91,9 +60,9 @@ final class BatchRoutes {
         }
         return exchange.body(maxBody).compose(sent -> {
             byte[] body = JsonBodies.withoutMark(sent);
-            Form form = unsaid ? looked(body) : Form.ARRAY;
+            String form = unsaid ? looked(body) : MediaType.JSON_NAME;
             BatchAnswer answer = answer(exchange, others, accept, form);
-            return form == Form.LINES
+            return form.equals(MediaType.NDJSON_NAME)
                     ? answer.run(new GivenItems(lines(body)))
                     : checked(new ArrayItems(WHAT, body))
                             .compose(items -> answer.run(new GivenItems(() -> array(items))));
@@ -120,33 +89,29 @@ final class BatchRoutes {
         }
     }
 
+    /** @param form the media type of the items, which their answers have too */
     private BatchAnswer answer(
-            Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, Form form) {
-        accept.require(form.type);
-        KeyRequests allowed = requests.checkedBy((operation, key, options) -> exchange.checkAgain(caller -> {
-            caller.require(operation, key);
-            caller.requireSight(key, options, conflicts);
-        }));
+            Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, String form) {
+        accept.require(form);
         BatchAnswer answer = new BatchAnswer(
-                allowed, others, exchange.requestId(), form.type, form == Form.ARRAY, load, scheduler, large);
+                transport -> gateway.batch(exchange::reauthenticated, others, exchange.requestId(), transport), form);
         exchange.whenGone(answer::stop);
         return answer;
     }
 
     /** What holds for all items that do not say otherwise. */
     private static Function<Operation, RequestOptions> inQuery(Exchange exchange) {
-        Map<Operation, RequestOptions> options = new EnumMap<>(Operation.class);
-        OPTIONS.forEach((operation, places) -> options.put(operation, places.inQuery(exchange, null)));
-        return options::get;
+        return Operation.table(
+                Operation::isOfKey, operation -> KeyOptions.of(operation).inQuery(exchange, null))::get;
     }
 
     /** What the body is when nobody says it, or {@code curl -d} calls it a form. */
-    private static Form looked(byte[] body) {
+    private static String looked(byte[] body) {
         int at = 0;
         while (at < body.length && Character.isWhitespace(body[at])) {
             at++;
         }
-        return at < body.length && body[at] == '{' ? Form.LINES : Form.ARRAY;
+        return at < body.length && body[at] == '{' ? MediaType.NDJSON_NAME : MediaType.JSON_NAME;
     }
 
     private Future<ArrayItems> checked(ArrayItems items) {

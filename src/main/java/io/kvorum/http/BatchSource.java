@@ -1,7 +1,7 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.BatchItem;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.BatchItem;
 
 /** Where the items of a batch come from. */
 interface BatchSource {

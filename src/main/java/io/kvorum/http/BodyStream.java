@@ -1,7 +1,7 @@
 package io.kvorum.http;
 
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.server.BodyMemory;
+import io.kvorum.gateway.BodyMemory;
 import io.kvorum.http.server.ResetOnClose;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -54,11 +54,7 @@ final class BodyStream {
 
     private void write(byte[] piece) {
         try {
-            if (surely) {
-                memory.takeAnyway(piece.length);
-            } else {
-                memory.take(piece.length);
-            }
+            memory.takeForAnswer(piece.length, surely);
         } catch (KvorumException refused) {
             sent.fail(refused);
             return;

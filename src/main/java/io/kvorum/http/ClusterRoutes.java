@@ -66,12 +66,10 @@ final class ClusterRoutes {
         gate.requireLevelOfNewcomer(exchange);
         return JsonBodies.read(exchange, JOIN)
                 .map(fields -> member(fields.text("id"), fields.text("address")))
-                .compose(member -> join(exchange, member))
-                .map(ClusterJson::nodes)
-                .map(Answer::json);
+                .compose(member -> join(exchange, member));
     }
 
-    private Future<ClusterView> join(Exchange exchange, Member member) {
+    private Future<Answer> join(Exchange exchange, Member member) {
         Caller caller = exchange.caller();
         if (caller.kind() == Caller.Kind.NODE && !caller.name().equals(member.id())) {
             throw caller.lacks(Rights.ADMIN, ": a node may ask only for itself to be taken in");
@@ -84,22 +82,18 @@ final class ClusterRoutes {
         gate.requireNoStranger(exchange);
         return JsonBodies.read(exchange, LEAVE)
                 .map(fields -> id(fields.text("id")))
-                .compose(id -> change(exchange, "leave", id, new Leave(id)))
-                .map(ClusterJson::nodes)
-                .map(Answer::json);
+                .compose(id -> change(exchange, "leave", id, new Leave(id)));
     }
 
     Future<Answer> confirm(Exchange exchange) {
         check(exchange);
         gate.requireNoStranger(exchange);
         return JsonBodies.readOptional(exchange, CONFIRM)
-                .compose(nothing -> change(exchange, "confirm", null, new Confirm()))
-                .map(ClusterJson::nodes)
-                .map(Answer::json);
+                .compose(nothing -> change(exchange, "confirm", null, new Confirm()));
     }
 
     /** Failures are on the audit trail too: after a timeout the change may have been made. */
-    private Future<ClusterView> change(Exchange exchange, String event, Object member, Question<ClusterView> question) {
+    private Future<Answer> change(Exchange exchange, String event, Object member, Question<ClusterView> question) {
         return ask(question)
                 .andThen(done -> Audit.event(
                         event,
@@ -112,7 +106,8 @@ final class ClusterRoutes {
                         "outcome",
                         done.succeeded() ? "done" : done.cause().getMessage(),
                         "id",
-                        exchange.requestId()));
+                        exchange.requestId()))
+                .map(view -> Answer.json(ClusterJson.nodes(view)));
     }
 
     private static void check(Exchange exchange) {

@@ -8,7 +8,7 @@ import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One request as its handler sees it. Used on one event loop. */
 interface Exchange {
@@ -34,10 +34,10 @@ interface Exchange {
     boolean speaksAsNode();
 
     /**
-     * Has a part of a long request checked, by what holds now: its account may have been revoked since it began. A refusal is thrown,
-     * and goes on the audit trail.
+     * Runs a part of a long request for the caller as it is now: its account may have been revoked since the request began. A refusal
+     * is thrown, and goes on the audit trail.
      */
-    void checkAgain(Consumer<Caller> check);
+    <T> T reauthenticated(Function<Caller, T> part);
 
     /** What the request failed with, for the log; null unless it did. */
     KvorumException problem();

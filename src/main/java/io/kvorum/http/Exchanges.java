@@ -1,16 +1,17 @@
 package io.kvorum.http;
 
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.guard.FailedLogins;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.BodyMemory;
+import io.kvorum.gateway.auth.FailedLogins;
 import io.kvorum.http.guard.Guard;
 import io.kvorum.http.guard.Visit;
 import io.kvorum.http.guard.WebPages;
 import io.kvorum.http.server.AnswerDate;
 import io.kvorum.http.server.Audience;
-import io.kvorum.http.server.BodyMemory;
 import io.kvorum.http.server.ReservedConnections;
-import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.UploadWatch;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
@@ -18,7 +19,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** All requests under way: admits them, runs them, and sees them end. Used on one event loop. */
@@ -39,7 +39,7 @@ final class Exchanges {
     private final AccessLog log;
     private final MeterRegistry meters;
     private final ReservedConnections reserved;
-    private final ServerLoad load;
+    private final Admission admission;
     private final Guard guard;
     private final UploadWatch uploads;
     private final RequestIds ids = new RequestIds();
@@ -49,28 +49,25 @@ final class Exchanges {
     /**
      * @param scheduler of the same event loop
      * @param reserved connections that serve not everybody
-     * @param load what all servers of the node have under way together
-     * @param idleMillis when silent connections are closed
      */
     Exchanges(
+            KvorumConfig config,
             Clock clock,
             Scheduler scheduler,
             HealthSource health,
-            AccessLog log,
             MeterRegistry meters,
             ReservedConnections reserved,
-            ServerLoad load,
-            Guard guard,
-            long idleMillis) {
+            Admission admission,
+            Guard guard) {
         this.clock = clock;
         this.scheduler = scheduler;
         this.health = health;
-        this.log = log;
+        this.log = new AccessLog(config.log().requests(), config.log().keys());
         this.meters = meters;
         this.reserved = reserved;
-        this.load = load;
+        this.admission = admission;
         this.guard = guard;
-        this.uploads = new UploadWatch(idleMillis, scheduler, this::isStopping);
+        this.uploads = new UploadWatch(config.http().idleTimeoutMs(), scheduler, this::isStopping);
         this.date = new AnswerDate(clock);
         this.lastAnswerNanos = clock.nanoTime() - MOMENT_NANOS;
     }
@@ -88,7 +85,7 @@ final class Exchanges {
     }
 
     BodyMemory memory() {
-        return load.bodies();
+        return admission.bodies();
     }
 
     UploadWatch uploads() {
@@ -106,7 +103,7 @@ final class Exchanges {
 
     /** Whether clients have been answered a moment ago, or wait for it. */
     boolean isBusy() {
-        return load.requests() > 0 || clock.nanoTime() - lastAnswerNanos < MOMENT_NANOS;
+        return admission.requests() > 0 || clock.nanoTime() - lastAnswerNanos < MOMENT_NANOS;
     }
 
     /** Runs the request to its answer. Never throws. */
@@ -116,7 +113,7 @@ final class Exchanges {
         try {
             answer = begin(path, request, exchange);
         } catch (RuntimeException e) {
-            fail(exchange, e);
+            fail(request, exchange, e);
             return;
         }
         answer.onComplete(exchange::answer, exchange::fail);
@@ -142,8 +139,8 @@ final class Exchanges {
         return route.handler().handle(exchange);
     }
 
-    private void fail(ServerExchange exchange, RuntimeException failure) {
-        FailedLogins.Penalty penalty = exchange.visit().penalty(failure);
+    private void fail(HttpServerRequest request, ServerExchange exchange, RuntimeException failure) {
+        FailedLogins.Penalty penalty = guard.penalty(request, failure);
         if (penalty == null) {
             exchange.fail(failure);
         } else {
@@ -177,13 +174,7 @@ final class Exchanges {
 
     private void admit(ServerExchange exchange, Audience audience) {
         if (audience.isBounded()) {
-            if (!load.beginRequest()) {
-                int limit = load.mostRequests();
-                throw new KvorumException(
-                        FailureCode.OVERLOADED,
-                        "The node has " + limit + " requests under way and takes no more (limits.inFlightRequests)",
-                        Map.of("limit", limit));
-            }
+            admission.admit();
             exchange.count();
         }
         if (audience.needsReady() && health.status() != HealthSource.Status.UP) {
@@ -195,7 +186,7 @@ final class Exchanges {
     void ended(Exchange exchange, ApiPath path, boolean counted, int status, long startNanos) {
         long now = clock.nanoTime();
         if (counted) {
-            load.endRequest();
+            admission.release();
             lastAnswerNanos = now;
         }
         long nanos = now - startNanos;

@@ -1,7 +1,6 @@
 package io.kvorum.http;
 
 import io.kvorum.bus.ConfiguredRules;
-import io.kvorum.bus.KeyRequests;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.Levels;
@@ -10,7 +9,9 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.guard.AccessControl;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.guard.Guard;
 import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.Connections;
@@ -78,30 +79,22 @@ public final class HttpApi {
         this.config = config;
         NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
         RequestRules rules = ConfiguredRules.of(config);
-        AccessLog log = new AccessLog(config.log().requests(), config.log().keys());
         Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
         this.connections = new Connections(
                 load, config.http().idleTimeoutMs(), config.quorum().timeoutMs(), scheduler);
-        this.exchanges = new Exchanges(
-                clock,
-                scheduler,
-                health,
-                log,
-                meters,
-                connections.reserved(),
-                load,
-                new Guard(config, access, topology, clock),
-                config.http().idleTimeoutMs());
+        Admission admission = load.admission().onLoop(scheduler);
+        Guard guard = new Guard(config, access, topology, clock);
+        this.exchanges =
+                new Exchanges(config, clock, scheduler, health, meters, connections.reserved(), admission, guard);
         this.unreadable = exchanges.path("(unreadable)", Audience.PROBES);
-        Turnstile large = new Turnstile(scheduler);
-        KeyRequests requests = new KeyRequests(bus, rules, clock);
+        Gateway gateway = new Gateway(bus, config, clock, scheduler, admission);
         PeerGate gate = new PeerGate(bus, config, topology, lives, levels);
         this.router = new ApiRouter(
                 vertx,
                 exchanges,
-                new KeyRoutes(bus, rules, config, large),
-                new ListRoutes(bus, rules, clock),
-                new BatchRoutes(requests, config, load, scheduler, large),
+                new KeyRoutes(gateway, admission, rules, config.limits()),
+                new ListRoutes(gateway),
+                new BatchRoutes(gateway, config.limits(), scheduler),
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs()),
                 new InternalRoutes(bus, rules, config, gate, readGate, taken, topology, clock),
                 new HealthRoutes(bus, config, health, readGate, () -> scraped(vertx, meters), version));

@@ -13,6 +13,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Gateway;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.FetchCodec;
@@ -175,7 +176,7 @@ final class InternalRoutes {
     Future<Answer> fetch(Exchange exchange) {
         long deadline = gate.enter(exchange, false);
         String key = RequestKeys.decode(exchange.rawKey(), rules);
-        exchange.caller().require(Operation.GET, key);
+        Gateway.authorize(exchange.caller(), Operation.GET, key);
         exchange.requireNoParameters();
         // Who may only read must not be heard on members and lives, whatever headers it sends.
         Future<Void> known = exchange.speaksAsNode() ? gate.caughtUp(exchange, deadline) : Future.succeededFuture();

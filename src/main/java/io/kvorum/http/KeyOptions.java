@@ -24,13 +24,15 @@ final class KeyOptions {
                     .collect(Collectors.toUnmodifiableMap(
                             field -> field, field -> HttpHeaders.createOptimized(field.header())));
 
+    private static final Map<Operation, KeyOptions> ALL = Operation.table(operation -> true, KeyOptions::new);
+
     private final Operation operation;
     private final List<RequestField<?>> inQuery;
     private final List<String> parameters;
     /** Those that stand in headers or the body. */
     private final List<RequestField<?>> beside;
 
-    KeyOptions(Operation operation) {
+    private KeyOptions(Operation operation) {
         this.operation = operation;
         this.inQuery = RequestFields.options(field -> field.isIn(Place.QUERY) && isTaken(field, operation));
         this.parameters = inQuery.stream().map(RequestField::name).toList();
@@ -38,8 +40,8 @@ final class KeyOptions {
                 field -> field.isOn(operation) && (field.isIn(Place.HEADER) || field.isIn(Place.BODY)));
     }
 
-    Operation operation() {
-        return operation;
+    static KeyOptions of(Operation operation) {
+        return ALL.get(operation);
     }
 
     /** Every method on a key takes the options of the others too, which say nothing about it. */

@@ -1,12 +1,10 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.CoordinatorMessages.Read;
-import io.kvorum.bus.CoordinatorMessages.Write;
-import io.kvorum.bus.NodeBus;
-import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.Gateway;
 import io.kvorum.json.JsonFields;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.ETags;
@@ -18,7 +16,6 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
@@ -33,11 +30,6 @@ final class KeyRoutes {
     private static final CharSequence CONTEXT = HttpHeaders.createOptimized(RequestFields.CONTEXT.header());
     private static final CharSequence EXPIRES = HttpHeaders.createOptimized(RequestFields.EXPIRES.header());
 
-    private static final KeyOptions GET = new KeyOptions(Operation.GET);
-    private static final KeyOptions PUT = new KeyOptions(Operation.PUT);
-    private static final KeyOptions DELETE = new KeyOptions(Operation.DELETE);
-    private static final KeyOptions PATCH = new KeyOptions(Operation.PATCH);
-
     private static final CharSequence CONTENT_RANGE = HttpHeaders.createOptimized("Content-Range");
 
     private static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");
@@ -48,19 +40,16 @@ final class KeyRoutes {
 
     private static final CharSequence SECURITY_POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
 
-    private final NodeBus bus;
+    private final Gateway gateway;
+    private final Admission admission;
     private final RequestRules rules;
-    private final ConflictPolicy conflicts;
     private final int maxValue;
     private final int maxJson;
     private final int maxContextHeader;
-    private final Turnstile large;
 
-    KeyRoutes(NodeBus bus, RequestRules rules, KvorumConfig config, Turnstile large) {
-        LimitsConfig limits = config.limits();
-        this.conflicts = config.conflicts();
-        this.bus = bus;
-        this.large = large;
+    KeyRoutes(Gateway gateway, Admission admission, RequestRules rules, LimitsConfig limits) {
+        this.gateway = gateway;
+        this.admission = admission;
         this.rules = rules;
         this.maxValue = limits.valueBytes();
         this.maxJson = limits.valueJsonBytes();
@@ -68,29 +57,31 @@ final class KeyRoutes {
     }
 
     /** What a request on a key says in its first line. */
-    private record Target(KeyOptions places, String key, RequestOptions options, long timeoutMillis) {
+    private record Target(Operation operation, String key, RequestOptions options, long timeoutMillis) {
         /** All that the request says beside key and value. */
         RequestOptions options(Exchange exchange, JsonFields body) {
-            return places.all(options, exchange, body, key);
+            return KeyOptions.of(operation).all(options, exchange, body, key);
         }
     }
 
-    private Target target(KeyOptions places, Exchange exchange) {
+    private Target target(Operation operation, Exchange exchange) {
         String key = RequestKeys.decode(exchange.rawKey(), rules);
-        exchange.caller().require(places.operation(), key);
-        RequestOptions options = places.inQuery(exchange, key);
-        return new Target(places, key, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
+        Gateway.authorize(exchange.caller(), operation, key);
+        RequestOptions options = KeyOptions.of(operation).inQuery(exchange, key);
+        return new Target(operation, key, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
     }
 
     Future<Answer> get(Exchange exchange) {
-        Target target = target(GET, exchange);
+        Target target = target(Operation.GET, exchange);
         Accept accept = Accept.of(exchange);
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
         ReadRequest request = new ReadRequest(target.key(), target.options(exchange, null), deadline);
-        return bus.ask(new Read(request), RequestRules.waitMillis(target.timeoutMillis()))
-                .transform((answer, failure) -> failure == null
-                        ? Future.succeededFuture(found(exchange, target, accept, answer))
-                        : Future.failedFuture(RequestRules.ofRead(failure)));
+        long waitMillis = RequestRules.waitMillis(target.timeoutMillis());
+        return gateway.get(
+                exchange.caller(),
+                request,
+                waitMillis,
+                answer -> Future.succeededFuture(found(exchange, target, accept, answer)));
     }
 
     private Answer found(Exchange exchange, Target target, Accept accept, ReadAnswer answer) {
@@ -132,7 +123,7 @@ final class KeyRoutes {
     }
 
     Future<Answer> put(Exchange exchange) {
-        Target target = target(PUT, exchange);
+        Target target = target(Operation.PUT, exchange);
         requireWhole(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
         MediaType type = MediaType.parse(header);
@@ -141,7 +132,7 @@ final class KeyRoutes {
         exchange.requireBody();
         Envelope envelope = header == null ? Envelope.ASSUMED : Envelope.said(type, accept);
         return exchange.body(envelope == Envelope.NONE ? maxValue : maxJson)
-                .compose(body -> large.pass(
+                .compose(body -> admission.pass(
                         body.length,
                         target.timeoutMillis(),
                         () -> write(exchange, target, put(target, envelope, header, body))))
@@ -149,6 +140,9 @@ final class KeyRoutes {
     }
 
     private Answer written(Exchange exchange, Target target, WriteAnswer answer) {
+        if (target.operation() == Operation.DELETE) {
+            return Answer.json(AnswerJson.deleted(answer, contextOf(exchange, answer.key(), answer.versioned())));
+        }
         ETagHeaders.put(exchange, AnswerJson.etagOrNull(answer.versioned()));
         return Answer.json(AnswerJson.written(
                 answer,
@@ -168,31 +162,20 @@ final class KeyRoutes {
         }
     }
 
-    Future<Answer> delete(Exchange exchange) {
-        Target target = target(DELETE, exchange);
-        return withoutValue(exchange, target)
-                .map(answer ->
-                        Answer.json(AnswerJson.deleted(answer, contextOf(exchange, answer.key(), answer.versioned()))));
-    }
-
-    /** Changes only when the value ends. */
-    Future<Answer> patch(Exchange exchange) {
-        Target target = target(PATCH, exchange);
-        return withoutValue(exchange, target).map(answer -> written(exchange, target, answer));
-    }
-
-    private Future<WriteAnswer> withoutValue(Exchange exchange, Target target) {
+    /** Any write but a put. Its body, if it has one, holds only options. */
+    Future<Answer> writeWithoutValue(Operation operation, Exchange exchange) {
+        Target target = target(operation, exchange);
         Accept.of(exchange).require(MediaType.JSON_NAME);
         // As much as a put may have: a context that goes with one must go with the other.
         return exchange.body(maxJson)
-                .compose(body -> large.pass(
+                .compose(body -> admission.pass(
                         body.length,
                         target.timeoutMillis(),
-                        () -> write(exchange, target, withoutValue(exchange, target, body))));
+                        () -> write(exchange, target, withoutValue(operation, exchange, body))))
+                .map(answer -> written(exchange, target, answer));
     }
 
-    private static WriteBody withoutValue(Exchange exchange, Target target, byte[] body) {
-        Operation operation = target.places().operation();
+    private static WriteBody withoutValue(Operation operation, Exchange exchange, byte[] body) {
         if (body.length == 0) {
             return WriteBody.withoutValue(operation, body);
         }
@@ -216,11 +199,17 @@ final class KeyRoutes {
     private Future<WriteAnswer> write(Exchange exchange, Target target, WriteBody body) {
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
         RequestOptions options = target.options(exchange, body.members());
-        exchange.caller().requireSight(target.key(), options, conflicts);
-        WriteRequest request =
-                WriteRequest.of(target.places().operation(), target.key(), body.value(), options, deadline);
-        Future<WriteAnswer> answer = bus.ask(new Write(request), exchange.waitMillis(deadline));
-        return request.isConditional() ? answer.andThen(done -> showStanding(exchange, done.cause())) : answer;
+        Future<WriteAnswer> answer = gateway.write(
+                exchange.caller(),
+                target.operation(),
+                target.key(),
+                body.value(),
+                options,
+                deadline,
+                exchange.waitMillis(deadline));
+        return WriteRequest.isConditional(options)
+                ? answer.andThen(done -> showStanding(exchange, done.cause()))
+                : answer;
     }
 
     /** A failed condition is answered with the headers that a read would have had. */

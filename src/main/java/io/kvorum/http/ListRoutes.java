@@ -1,39 +1,31 @@
 package io.kvorum.http;
 
-import io.kvorum.bus.ListWalk;
-import io.kvorum.bus.NodeBus;
-import io.kvorum.port.Clock;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.ListWalk;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListJson;
-import io.kvorum.request.ListRequest;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
-import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import java.io.ByteArrayOutputStream;
 
 /** Lists of keys: {@code /kv}. */
 final class ListRoutes {
-    private static final KeyOptions LIST = new KeyOptions(Operation.LIST);
     /** Tells a backup that it is none of all keys. */
     private static final String PARTIAL = "X-Kvorum-Partial";
 
     private static final String BOTH = MediaType.JSON_NAME + ", " + MediaType.NDJSON_NAME;
 
-    private final NodeBus bus;
-    private final RequestRules rules;
-    private final Clock clock;
+    private final Gateway gateway;
 
-    ListRoutes(NodeBus bus, RequestRules rules, Clock clock) {
-        this.bus = bus;
-        this.rules = rules;
-        this.clock = clock;
+    ListRoutes(Gateway gateway) {
+        this.gateway = gateway;
     }
 
     /** A page as one object, or a stream of lines for who prefers that. */
     Future<Answer> list(Exchange exchange) {
-        RequestOptions options = LIST.inQuery(exchange, null);
+        RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
         Accept accept = Accept.of(exchange);
         float lines = accept.quality(MediaType.NDJSON_NAME);
         float json = accept.quality(MediaType.JSON_NAME);
@@ -41,10 +33,8 @@ final class ListRoutes {
             throw Accept.notAcceptable(BOTH);
         }
         boolean isStream = lines > json;
-        String prefix = ListRequest.prefix(options);
-        ListWalk walk =
-                new ListWalk(bus, rules, clock, options, exchange.caller().listable(prefix));
-        if (!exchange.caller().rights().mayRead(prefix)) {
+        ListWalk walk = gateway.list(exchange.caller(), options);
+        if (walk.isPartial()) {
             exchange.putHeader(PARTIAL, "true");
         }
         return isStream && !options.has(RequestFields.COUNT)

@@ -2,7 +2,7 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.http.guard.TokenFault;
+import io.kvorum.gateway.auth.TokenFault;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.request.ProblemJson;
 import io.vertx.core.http.HttpHeaders;

@@ -23,7 +23,7 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,10 +126,10 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public void checkAgain(Consumer<Caller> check) {
+    public <T> T reauthenticated(Function<Caller, T> part) {
         try {
             visit.identify();
-            check.accept(visit.caller());
+            return part.apply(visit.caller());
         } catch (KvorumException refused) {
             visit.failed(pattern(), requestId, refused);
             throw refused;
@@ -338,15 +338,10 @@ final class ServerExchange implements Exchange {
     /** Writes the answer, or another one when there is no memory for it; says which. */
     private Answer written(HttpServerResponse response, Answer answer) {
         long large = counted && answer.length() > LARGE_ANSWER ? answer.length() : 0;
-        if (mayWrite()) {
-            // What was written is written: a refusal would say that it was not.
-            owner.memory().takeAnyway(large);
-        } else {
-            try {
-                owner.memory().take(large);
-            } catch (KvorumException refused) {
-                return written(response, refusal(refused));
-            }
+        try {
+            owner.memory().takeForAnswer(large, mayWrite());
+        } catch (KvorumException refused) {
+            return written(response, refusal(refused));
         }
         try {
             Future<Void> sent =

@@ -8,6 +8,7 @@ import io.kvorum.request.RequestField.Place;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
+import java.util.Map;
 
 /**
  * What the body of a write says.
@@ -16,19 +17,15 @@ import io.kvorum.version.Value;
  * @param members of the JSON object, null when the body is none
  */
 record WriteBody(Value value, JsonFields members) {
-    private static final JsonShape PUT = shape(
-            Operation.PUT,
-            "{\"value\": \"text or any other JSON\"} or {\"valueBase64\": \"…\"}, with \"context\" if you have one");
-
-    private static final JsonShape DELETE = shape(Operation.DELETE, "{\"context\": \"…\"}");
-
-    private static final JsonShape PATCH = shape(Operation.PATCH, "{\"ttl\": \"10m\"}");
+    private static final Map<Operation, JsonShape> SHAPES = Operation.table(Operation::isWrite, WriteBody::shape);
 
     private static final WriteBody NOTHING = new WriteBody(null, null);
 
-    private static JsonShape shape(Operation operation, String example) {
+    private static JsonShape shape(Operation operation) {
         return JsonShape.ofRequest(
-                "The body", example, RequestFields.members(field -> field.isOn(operation) && field.isIn(Place.BODY)));
+                "The body",
+                operation.bodyExample(),
+                RequestFields.members(field -> field.isOn(operation) && field.isIn(Place.BODY)));
     }
 
     /**
@@ -37,7 +34,7 @@ record WriteBody(Value value, JsonFields members) {
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
     static WriteBody put(byte[] body, RequestRules rules) {
-        JsonFields members = PUT.read(body);
+        JsonFields members = SHAPES.get(Operation.PUT).read(body);
         return new WriteBody(rules.value(members), members);
     }
 
@@ -53,12 +50,11 @@ record WriteBody(Value value, JsonFields members) {
     /**
      * What a request without a value may say, nothing included.
      *
-     * @param operation {@code DELETE} or {@code PATCH}
      * @throws KvorumException INVALID_REQUEST
      */
     static WriteBody withoutValue(Operation operation, byte[] body) {
         return body.length == 0
                 ? NOTHING
-                : new WriteBody(null, (operation == Operation.DELETE ? DELETE : PATCH).read(body));
+                : new WriteBody(null, SHAPES.get(operation).read(body));
     }
 }

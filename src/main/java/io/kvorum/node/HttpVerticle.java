@@ -1,11 +1,12 @@
 package io.kvorum.node;
 
 import io.kvorum.config.Address;
+import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.HttpApi;
 import io.kvorum.http.TakenCalls;
-import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.TlsPort;
 import io.kvorum.port.Clock;
@@ -37,7 +38,6 @@ final class HttpVerticle extends VerticleBase {
     /** Null without TLS. */
     private final NodeCertificates certificates;
 
-    private final String version;
     private HttpApi api;
     private HttpServer server;
     private volatile int actualPort;
@@ -51,8 +51,7 @@ final class HttpVerticle extends VerticleBase {
             TakenCalls taken,
             ServerLoad load,
             AccessControl access,
-            NodeCertificates certificates,
-            String version) {
+            NodeCertificates certificates) {
         this.config = config;
         this.clock = clock;
         this.registry = registry;
@@ -62,7 +61,6 @@ final class HttpVerticle extends VerticleBase {
         this.load = load;
         this.access = access;
         this.certificates = certificates;
-        this.version = version;
     }
 
     @Override
@@ -84,7 +82,7 @@ final class HttpVerticle extends VerticleBase {
                 taken,
                 load,
                 access,
-                version);
+                BuildVersion.read());
         HttpServer bare = vertx.createHttpServer(api.serverOptions());
         server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
         return listenAlone()

@@ -3,12 +3,11 @@ package io.kvorum.node;
 import io.kvorum.access.Audit;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
-import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.HealthSource;
 import io.kvorum.http.TakenCalls;
-import io.kvorum.http.guard.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
@@ -136,8 +135,7 @@ public final class Node {
         StorageSettings storage = NodeOptions.storage(config, salvage);
         JvmMeters.register(registry);
         ServerLoad load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
-        http = new HttpVerticle(
-                config, clock, registry, state, view, taken, load, access, certificates, BuildVersion.read());
+        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, certificates);
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> deploy(http))

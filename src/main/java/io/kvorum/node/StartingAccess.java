@@ -5,7 +5,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.AccessConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsMode;
-import io.kvorum.http.guard.AccessControl;
+import io.kvorum.gateway.auth.AccessControl;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 

@@ -111,6 +111,10 @@ public record WriteRequest(
 
     /** Whether it is to be written only if the key is in a certain state. */
     public boolean isConditional() {
+        return isConditional(options);
+    }
+
+    public static boolean isConditional(RequestOptions options) {
         return options.get(RequestFields.IF_MATCH) != null || options.get(RequestFields.IF_NONE_MATCH) != null;
     }
 

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
-import io.kvorum.bus.KvBusRoutes;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.gateway.KvBusRoutes;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;

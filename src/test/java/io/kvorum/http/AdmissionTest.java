@@ -39,7 +39,7 @@ class AdmissionTest {
             api.coordinator = message -> answer.future();
             first.write(RawHttp.request("GET", "/kv/a", null));
             second.write(RawHttp.request("GET", "/kv/b", null));
-            await().until(() -> api.load.requests() == 2);
+            await().until(() -> api.admission.requests() == 2);
 
             RawHttp.Answer refused = api.send("GET", "/kv/c");
             assertThat(refused.status()).isEqualTo(503);
@@ -54,7 +54,7 @@ class AdmissionTest {
             answer.complete(ApiFixture.read("a", Versioned.empty()));
             assertThat(first.read().status()).isEqualTo(404);
             assertThat(second.read().status()).isEqualTo(404);
-            await().until(() -> api.load.requests() == 0);
+            await().until(() -> api.admission.requests() == 0);
             assertThat(api.send("GET", "/kv/c").status()).isEqualTo(404);
         }
     }
@@ -67,7 +67,7 @@ class AdmissionTest {
             Promise<Object> answer = Promise.promise();
             api.coordinator = message -> answer.future();
             first.write(RawHttp.request("GET", "/kv/a", null));
-            await().until(() -> api.load.requests() == 1);
+            await().until(() -> api.admission.requests() == 1);
 
             second.write(RawHttp.request("GET", "/kv/b", null));
             assertThat(second.read().json().getString("code")).isEqualTo("overloaded");
@@ -87,12 +87,12 @@ class AdmissionTest {
             api.coordinator = message -> answer.future();
             try (RawHttp gone = api.connect()) {
                 gone.write(RawHttp.request("GET", "/kv/a", null));
-                await().until(() -> api.load.requests() == 1);
+                await().until(() -> api.admission.requests() == 1);
             }
             await().until(() -> api.meters.scrape().contains("kvorum_http_connections 0.0"));
             answer.complete(ApiFixture.read("a", Versioned.empty()));
             await().until(() -> api.meters.scrape().contains("status=\"499\""));
-            assertThat(api.load.requests()).isZero();
+            assertThat(api.admission.requests()).isZero();
         }
     }
 
@@ -116,7 +116,7 @@ class AdmissionTest {
             clients.get(clients.size() - 1).write(announced(bytes));
             left -= bytes;
         }
-        await().until(() -> api.load.requests() == clients.size());
+        await().until(() -> api.admission.requests() == clients.size());
         return clients;
     }
 
@@ -171,7 +171,7 @@ class AdmissionTest {
                     slow.write("x".repeat(1_000));
                     return api.meters.scrape().contains("kvorum_http_body_memory_bytes 65536.0");
                 });
-                assertThat(api.load.requests()).isOne();
+                assertThat(api.admission.requests()).isOne();
             }
             await().until(() -> api.meters.scrape().contains("kvorum_http_body_memory_bytes 0.0"));
         }
@@ -207,7 +207,7 @@ class AdmissionTest {
             assertThat(answer.json().getBoolean("retryable")).isTrue();
             assertThat(answer.json().getString("detail")).contains("1000 ms", "1024 bytes a second", "4 bytes");
             assertThat(half.isClosedByServer()).isTrue();
-            assertThat(api.load.requests()).isZero();
+            assertThat(api.admission.requests()).isZero();
             assertThat(api.meters.scrape()).contains("kvorum_http_body_memory_bytes 0.0");
             assertThat(api.asked).isEmpty();
         }
@@ -221,7 +221,7 @@ class AdmissionTest {
             long begun = System.nanoTime();
             slow.write("PUT /kv/a?timeoutMs=50 HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
                     + "Content-Length: 4\r\n\r\nsl");
-            await().until(() -> api.load.requests() == 1 && System.nanoTime() - begun > 200_000_000);
+            await().until(() -> api.admission.requests() == 1 && System.nanoTime() - begun > 200_000_000);
             long half = System.nanoTime();
             slow.write("ow");
 
@@ -235,7 +235,7 @@ class AdmissionTest {
         try (ApiFixture api = closingSilentConnectionsSoon();
                 RawHttp half = api.connect()) {
             half.write(announced(100_000).replace("?timeoutMs=30000", ""));
-            await().until(() -> api.load.requests() == 1);
+            await().until(() -> api.admission.requests() == 1);
             api.status = HealthSource.Status.STOPPING;
 
             assertThat(half.read().json().getString("code")).isEqualTo("not_ready");

@@ -18,7 +18,8 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry.Status;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
-import io.kvorum.http.guard.AccessControl;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.Evidence;
@@ -78,7 +79,8 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     private final KvorumConfig config;
     private final boolean answering;
     private HttpServer server;
-    ServerLoad load;
+    private ServerLoad load;
+    Admission admission;
     private final TakenCalls taken = new TakenCalls();
     private AccessControl access;
     HttpApi api;
@@ -116,6 +118,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
             });
         }
         load = new ServerLoad(config.limits(), () -> BODY_BYTES, meters);
+        admission = load.admission();
         access = new AccessControl(config, new SystemClock(), meters);
         access.watch(new FileWatch(), vertx);
         api = newApi();

@@ -270,7 +270,7 @@ class ApiRouterTest {
             }
         }
         org.awaitility.Awaitility.await().untilAsserted(() -> {
-            assertThat(api.load.requests()).isZero();
+            assertThat(api.admission.requests()).isZero();
             assertThat(api.meters.scrape()).contains("route=\"/kv/:key\",status=\"499\"");
         });
         assertThat(api.send("GET", "/health/live").status()).isEqualTo(200);

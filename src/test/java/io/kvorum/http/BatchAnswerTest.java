@@ -3,21 +3,20 @@ package io.kvorum.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.BatchItem;
+import io.kvorum.access.Caller;
 import io.kvorum.bus.Bus;
-import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.CoordinatorMessages.Read;
-import io.kvorum.bus.KeyRequests;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.http.server.ServerLoad;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.Gateway;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -40,7 +39,7 @@ class BatchAnswerTest {
     /** What bodies and large answers may take. */
     private static final long BODY_BYTES = 1_000_000_000;
 
-    private ServerLoad load;
+    private Admission admission;
     private boolean answering;
 
     /** Answers when the test does, or at once. */
@@ -88,17 +87,15 @@ class BatchAnswerTest {
 
     private BatchAnswer batch(String... settings) {
         KvorumConfig config = Configs.of(settings);
-        load = new ServerLoad(config.limits(), () -> BODY_BYTES, new SimpleMeterRegistry());
-        assertThat(load.beginRequest()).as("the batch itself").isTrue();
+        admission = new Admission(config.limits().inFlightRequests(), () -> BODY_BYTES).onLoop(scheduler);
+        // The batch itself.
+        admission.admit();
+        Gateway gateway =
+                new Gateway(new NodeBus(new Coordinator(), "node1"), config, new SystemClock(), scheduler, admission);
         return new BatchAnswer(
-                new KeyRequests(new NodeBus(new Coordinator(), "node1"), ConfiguredRules.of(config), new SystemClock()),
-                operation -> RequestOptions.NONE,
-                "id",
-                MediaType.NDJSON_NAME,
-                false,
-                load,
-                scheduler,
-                new Turnstile(scheduler));
+                transport -> gateway.batch(
+                        item -> item.apply(Caller.ANYBODY), operation -> RequestOptions.NONE, "id", transport),
+                MediaType.NDJSON_NAME);
     }
 
     private void runAllLater() {
@@ -116,7 +113,7 @@ class BatchAnswerTest {
         assertThat(answer.succeeded()).isTrue();
         assertThat(answer.result().rest()).isNotNull();
         assertThat(reads.taken).isBetween(1_000, 5_000);
-        assertThat(load.requests()).isOne();
+        assertThat(admission.requests()).isOne();
 
         long lines = lines(answer.result().parts().get(0));
         for (byte[] piece = next(answer.result()); piece != null; piece = next(answer.result())) {
@@ -139,7 +136,7 @@ class BatchAnswerTest {
     void so_many_run_side_by_side_and_each_counts_as_a_request() {
         batch().run(new Reads(1_000));
         assertThat(asked).hasSize(256);
-        assertThat(load.requests()).isEqualTo(256);
+        assertThat(admission.requests()).isEqualTo(256);
         asked.get(0).complete(value("k0"));
         assertThat(asked).hasSize(257);
     }
@@ -147,14 +144,15 @@ class BatchAnswerTest {
     @Test
     void once_half_of_the_places_are_taken_the_items_run_one_after_the_other() {
         BatchAnswer batch = batch("limits.inFlightRequests=4");
-        assertThat(load.beginRequest()).as("another request").isTrue();
+        // Another request.
+        admission.admit();
         Future<Answer> answer = batch.run(new Reads(3));
         for (int i = 0; i < 3; i++) {
             assertThat(asked).hasSize(i + 1);
             asked.get(i).complete(value("k" + i));
         }
         assertThat(answer.succeeded()).isTrue();
-        assertThat(load.requests()).isEqualTo(2);
+        assertThat(admission.requests()).isEqualTo(2);
     }
 
     @Test
@@ -167,13 +165,13 @@ class BatchAnswerTest {
         }
         assertThat(asked).hasSize(256);
         assertThat(answer.isComplete()).isTrue();
-        assertThat(load.requests()).isOne();
+        assertThat(admission.requests()).isOne();
     }
 
     @Test
     void an_answer_that_memory_has_no_room_for_fails_alone() {
         BatchAnswer batch = batch("limits.valueBytes=1000000");
-        load.bodies().takeAnyway(BODY_BYTES);
+        admission.bodies().takeForAnswer(BODY_BYTES, true);
         Future<Answer> answer = batch.run(new Reads(2));
         asked.get(0).complete(ApiFixture.read("k0", ApiFixture.text("x".repeat(100_000))));
         asked.get(1).complete(value("k1"));
@@ -181,6 +179,6 @@ class BatchAnswerTest {
                 new String(answer.result().parts().get(0), UTF_8).lines().toList();
         assertThat(lines.get(0)).contains(FailureCode.OVERLOADED.code());
         assertThat(lines.get(1)).contains(VALUE);
-        assertThat(load.bodies().taken()).isEqualTo(BODY_BYTES);
+        assertThat(admission.bodies().taken()).isEqualTo(BODY_BYTES);
     }
 }

@@ -295,7 +295,7 @@ class BatchRoutesTest {
         for (int i = 0; i < 3_000; i++) {
             assertThat(answers.get(i).getString("key")).isEqualTo(i % 3 == 2 ? null : "k" + i);
         }
-        assertThat(api.load.requests()).isZero();
+        assertThat(api.admission.requests()).isZero();
     }
 
     private static String chunk(String text) {
@@ -329,9 +329,9 @@ class BatchRoutesTest {
             client.write(opened() + chunk("{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"1\"}"));
             assertThat(client.readHead().status()).isEqualTo(200);
         }
-        await().until(() -> api.load.requests() == 0);
+        await().until(() -> api.admission.requests() == 0);
         assertThat(STORED).containsOnlyKeys("a");
-        assertThat(api.load.bodies().taken()).isZero();
+        assertThat(api.admission.bodies().taken()).isZero();
     }
 
     @Test
@@ -349,7 +349,7 @@ class BatchRoutesTest {
             List<JsonObject> lines = answer.text().lines().map(JsonObject::new).toList();
             assertThat(lines.get(0).getInteger("status")).isEqualTo(200);
             assertThat(lines.get(1).getJsonObject("error").getString("code")).isEqualTo("request_timeout");
-            await().until(() -> impatient.load.requests() == 0);
+            await().until(() -> impatient.admission.requests() == 0);
         }
     }
 
@@ -358,6 +358,6 @@ class BatchRoutesTest {
         String line = "{\"key\":\"a\",\"value\":\"" + "x".repeat(900) + "\"}\n";
         List<JsonObject> answers = lines(api.sendBody("POST", "/kv", line.repeat(1_000), "Content-Type", LINES));
         assertThat(answers).hasSize(1_000).allMatch(answer -> answer.getInteger("status") == 200);
-        assertThat(api.load.bodies().taken()).isZero();
+        assertThat(api.admission.bodies().taken()).isZero();
     }
 }

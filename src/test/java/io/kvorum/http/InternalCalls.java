@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What nodes ask of each other, answered by the real handlers without an HTTP server. Used on one loop. */
@@ -107,8 +107,8 @@ public final class InternalCalls {
         }
 
         @Override
-        public void checkAgain(Consumer<Caller> check) {
-            check.accept(caller());
+        public <T> T reauthenticated(Function<Caller, T> part) {
+            return part.apply(caller());
         }
 
         @Override

@@ -182,6 +182,7 @@ class ListRoutesTest {
                 assertThat(made.get() - read).isLessThan(mostAhead);
             }
         }
-        await().until(() -> api.load.requests() == 0 && api.load.bodies().taken() == 0);
+        await().until(() ->
+                api.admission.requests() == 0 && api.admission.bodies().taken() == 0);
     }
 }

@@ -105,7 +105,7 @@ class ProxiedStreamsTest {
                 .contains("content-length");
         coordinate(false, true);
         assertThat(inHttp10("GET", "close", "Accept: " + LINES, "")).startsWith("HTTP/1.0 503");
-        await().until(() -> api.load.bodies().taken() == 0);
+        await().until(() -> api.admission.bodies().taken() == 0);
     }
 
     @Test
@@ -119,7 +119,7 @@ class ProxiedStreamsTest {
         String array = inHttp10("POST", "keep-alive", "Content-Type: application/json", "[" + reads + "]");
         assertThat(new JsonArray(array.substring(array.indexOf("\r\n\r\n"))).size())
                 .isEqualTo(9);
-        await().until(() -> api.load.bodies().taken() == 0);
+        await().until(() -> api.admission.bodies().taken() == 0);
     }
 
     @ParameterizedTest

@@ -133,7 +133,7 @@ class NodeProofTest {
                 403,
                 "that of an account");
 
-        try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.ClientNames")) {
+        try (LoggedLines log = LoggedLines.of("io.kvorum.gateway.auth.ClientNames")) {
             new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
             eventually(() -> log.all().toString().contains("common name till"));
         }

@@ -7,12 +7,16 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsMode;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.gateway.auth.Authenticator;
+import io.kvorum.gateway.auth.FailedLogins;
+import io.kvorum.gateway.auth.Need;
 import io.kvorum.http.server.TlsState;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.InternalHeaders;
-import io.kvorum.protocol.SignedCall;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
 import java.util.function.Supplier;
 
 /** Finds out who sent a request, and whether they may use its route. What is refused is thrown. Used on one event loop. */
@@ -21,7 +25,7 @@ public final class Guard {
     private final TlsMode tls;
     private final Clock clock;
     private final WebPages pages;
-    private final Logins logins;
+    private final Authenticator authenticator;
     private final Members members;
     private final NodeProof proof;
 
@@ -31,7 +35,7 @@ public final class Guard {
         this.tls = config.tls().mode();
         this.clock = clock;
         this.pages = new WebPages(config.http());
-        this.logins = new Logins(control, clock);
+        this.authenticator = new Authenticator(control, clock);
         this.members = new Members(config.node().id(), topology, control.handovers());
         this.proof = new NodeProof(control, topology);
     }
@@ -57,15 +61,10 @@ public final class Guard {
         pages.requireHost(request);
     }
 
-    /** The request's good signature by the cluster's secret, null without one; to be asked once. */
-    public SignedCall signature(HttpServerRequest request) {
-        return control.signatures() == null ? null : control.signatures().verify(request);
-    }
-
     /**
      * Who sent the request.
      *
-     * @param isSigned whether it has a {@link #signature}
+     * @param isSigned whether it has a good signature by the cluster's secret
      */
     public Caller identify(HttpServerRequest request, Need need, boolean isSigned) {
         TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
@@ -82,20 +81,36 @@ public final class Guard {
             }
         }
         boolean isForNodesOnly = need.isForNodesOnly();
-        Caller account = control.hasAccounts() ? logins.caller(request, certified, need) : null;
+        Caller account = control.hasAccounts()
+                ? authenticator.account(
+                        request.getHeader(HttpHeaders.AUTHORIZATION),
+                        certified,
+                        address(request),
+                        request.connection(),
+                        need)
+                : null;
         if (account != null) {
             if (isForNodesOnly && objection != null) {
                 throw account.lacks(need.right(), ", which only nodes have. " + objection);
             }
             return account;
         }
-        if (isForNodesOnly ? control.refusesUnprovenNodes() : control.refusesAnonymous()) {
+        if (!control.acceptAnonymous(need)) {
             throw need.unauthenticated(isForNodesOnly ? howToBeANode(objection) : howToLogIn(certified, state));
         }
-        if (control.hasAccounts() || (isForNodesOnly && control.signatures() != null)) {
-            control.countAnonymous();
-        }
         return Caller.ANYBODY;
+    }
+
+    /** Counts a failed login; null when the failure is none. Who sent no token has guessed nothing. */
+    public FailedLogins.Penalty penalty(HttpServerRequest request, Throwable failure) {
+        return request.headers().contains(HttpHeaders.AUTHORIZATION)
+                ? authenticator.penalty(address(request), failure)
+                : null;
+    }
+
+    static String address(HttpServerRequest request) {
+        SocketAddress remote = request.remoteAddress();
+        return remote == null ? "unknown" : remote.hostAddress();
     }
 
     private Certified certified(TlsState state, HttpServerRequest request, Need need) {
@@ -133,7 +148,7 @@ public final class Guard {
                 : "No account has the certificate's common name, " + certified.commonName() + ": " + token;
     }
 
-    /** Refuses a caller who may not use the route. Whether it may have a key is asked by the route, which knows the key. */
+    /** Refuses a caller who may not use the route. Whether it may have a key is asked by the gateway. */
     public void authorize(Caller caller, Need need, HttpServerRequest request) {
         if (caller.kind() == Caller.Kind.NODE) {
             if (control.refusesUnprovenNodes()) {

@@ -3,6 +3,7 @@ package io.kvorum.http.guard;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Handovers;
 import io.kvorum.cluster.Topology;
+import io.kvorum.gateway.auth.Need;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.version.WholeNumber;
 import io.vertx.core.http.HttpServerRequest;

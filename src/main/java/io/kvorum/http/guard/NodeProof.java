@@ -2,6 +2,8 @@ package io.kvorum.http.guard;
 
 import io.kvorum.access.Certified;
 import io.kvorum.cluster.Topology;
+import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.gateway.auth.Need;
 import io.kvorum.http.server.TlsState;
 import java.util.HashSet;
 import java.util.Optional;
@@ -49,7 +51,7 @@ final class NodeProof {
             // On these routes a node that knows no members yet answers nothing but that.
             return Optional.empty();
         }
-        if (control.clientNames().contains(id)) {
+        if (control.isClientName(id)) {
             return isListed(id, connection, known)
                     ? takenAlthoughAccount(id, known)
                     : because(

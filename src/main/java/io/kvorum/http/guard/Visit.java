@@ -3,6 +3,8 @@ package io.kvorum.http.guard;
 import io.kvorum.access.Caller;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.auth.Need;
+import io.kvorum.gateway.auth.Signatures;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.SignedCall;
 import io.vertx.core.Future;
@@ -49,7 +51,13 @@ public final class Visit {
 
     /** Has the answer signed if the request is; throws {@link KvorumException} when its signature is no good one. */
     public void takeSignature() {
-        signed = guard.signature(request);
+        Signatures signatures = guard.control().signatures();
+        String header = signatures == null ? null : request.getHeader(InternalHeaders.SIGNATURE);
+        if (header != null) {
+            String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+            signed = signatures.verify(
+                    header, new SignedCall.Head(request.method().name(), request.uri(), type, request::getHeader));
+        }
     }
 
     /** Asks who it is by the accounts that hold now; throws {@link KvorumException} when that does not do. */
@@ -81,27 +89,10 @@ public final class Visit {
         }
     }
 
-    /** Counts a failed login; null when the failure is none. Who sent no token has guessed nothing. */
-    public FailedLogins.Penalty penalty(Throwable failure) {
-        if (failure instanceof KvorumException refusal
-                && refusal.code() == FailureCode.UNAUTHENTICATED
-                && !TokenFault.isOnlyUntimely(refusal)
-                && request.headers().contains(HttpHeaders.AUTHORIZATION)) {
-            return guard.control().failedLogins().add(address(), refusal);
-        }
-        return null;
-    }
-
     /** Puts a failure on the audit trail if it is for who sent the request. */
     public void failed(String pattern, String requestId, KvorumException why) {
         if (REFUSALS.contains(why.code())) {
-            guard.control().refused(address(), caller, request.method() + " " + pattern, requestId, why);
+            guard.control().refused(Guard.address(request), caller, request.method() + " " + pattern, requestId, why);
         }
-    }
-
-    private String address() {
-        return request.remoteAddress() == null
-                ? "unknown"
-                : request.remoteAddress().hostAddress();
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.http.server;
 
 import io.kvorum.config.LimitsConfig;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.BodyMemory;
 import io.kvorum.runtime.Descriptors;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,10 +19,8 @@ public final class ServerLoad {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLoad.class);
 
     private final ConnectionLimits limits;
-    private final int mostRequests;
-    private final BodyMemory bodies;
+    private final Admission admission;
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger requests = new AtomicInteger();
 
     /**
      * Nothing is open yet. The log tells when the system allows fewer connections than the configuration.
@@ -30,8 +30,7 @@ public final class ServerLoad {
      */
     public ServerLoad(LimitsConfig config, LongSupplier bodyBytes, MeterRegistry meters) {
         this.limits = ConnectionLimits.within(config.connections(), Descriptors.most());
-        this.mostRequests = config.inFlightRequests();
-        this.bodies = new BodyMemory(bodyBytes);
+        this.admission = new Admission(config.inFlightRequests(), bodyBytes);
         if (limits.serious()) {
             LOG.warn(limits.shortage());
         } else if (limits.shortage() != null) {
@@ -40,10 +39,10 @@ public final class ServerLoad {
         Gauge.builder("kvorum.http.connections", connections, AtomicInteger::get)
                 .description("Connections open")
                 .register(meters);
-        Gauge.builder("kvorum.http.requests.in.flight", requests, AtomicInteger::get)
+        Gauge.builder("kvorum.http.requests.in.flight", admission, Admission::requests)
                 .description("Clients' requests under way")
                 .register(meters);
-        Gauge.builder("kvorum.http.body.memory", bodies, BodyMemory::taken)
+        Gauge.builder("kvorum.http.body.memory", admission.bodies(), BodyMemory::taken)
                 .description("Memory that bodies of clients' requests and large answers take")
                 .baseUnit("bytes")
                 .register(meters);
@@ -62,31 +61,7 @@ public final class ServerLoad {
         connections.decrementAndGet();
     }
 
-    /** What the bodies of clients' requests and answers may take. */
-    public BodyMemory bodies() {
-        return bodies;
-    }
-
-    /** Clients' requests that may be under way at one time. */
-    public int mostRequests() {
-        return mostRequests;
-    }
-
-    /** Clients' requests under way. */
-    public int requests() {
-        return requests.get();
-    }
-
-    /** Counts a client's request, unless there are as many as there may be. */
-    public boolean beginRequest() {
-        if (requests.incrementAndGet() <= mostRequests) {
-            return true;
-        }
-        requests.decrementAndGet();
-        return false;
-    }
-
-    public void endRequest() {
-        requests.decrementAndGet();
+    public Admission admission() {
+        return admission;
     }
 }

@@ -1,2 +1,2 @@
-/** Sockets and what they cost: connections, memory for bodies, clients that fall silent. Nothing here knows a route. */
+/** Sockets and what they cost: connections, bodies, clients that fall silent. Nothing here knows a route. */
 package io.kvorum.http.server;

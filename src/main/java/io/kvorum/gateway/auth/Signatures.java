@@ -1,13 +1,10 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.kvorum.access.Audit;
 import io.kvorum.access.ClusterSecret;
 import io.kvorum.access.SeenCalls;
 import io.kvorum.port.Clock;
-import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.SignedCall;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -38,23 +35,12 @@ public final class Signatures {
     }
 
     /**
-     * The signature of a request; null when it has none.
+     * Checks the signature in the header of a call.
      *
      * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED when it is wrong, old or used up
      */
-    SignedCall verify(HttpServerRequest request) {
-        String header = request.getHeader(InternalHeaders.SIGNATURE);
-        if (header == null) {
-            return null;
-        }
-        SignedCall call = SignedCall.verify(
-                secrets,
-                header,
-                new SignedCall.Head(
-                        request.method().name(),
-                        request.uri(),
-                        request.getHeader(HttpHeaders.CONTENT_TYPE),
-                        request::getHeader));
+    public SignedCall verify(String header, SignedCall.Head head) {
+        SignedCall call = SignedCall.verify(secrets, header, head);
         if (call == null) {
             throw Need.MEMBER.unauthenticated(
                     "It is not signed with this cluster's secret: access.clusterSecretFile must be the same on all members");

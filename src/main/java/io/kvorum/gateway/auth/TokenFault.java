@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.kvorum.failure.KvorumException;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,4 +1,4 @@
-package io.kvorum.bus;
+package io.kvorum.gateway;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -6,10 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Failures that no code foresees: clients hear that the node failed, and its log says how. */
-final class Unforeseen {
-    private static final Logger LOG = LoggerFactory.getLogger(Unforeseen.class);
+final class InternalErrors {
+    private static final Logger LOG = LoggerFactory.getLogger(InternalErrors.class);
 
-    private Unforeseen() {}
+    private InternalErrors() {}
 
     /**
      * The failure as clients may see it.

@@ -1,5 +1,7 @@
-package io.kvorum.bus;
+package io.kvorum.gateway;
 
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.NodeBus;
 import io.kvorum.port.Clock;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
@@ -27,6 +29,7 @@ public final class ListWalk {
     private final Clock clock;
     private final RequestOptions options;
     private final long timeoutMillis;
+    private final boolean partial;
     /** Those that may have more keys. */
     private final Queue<String> prefixes;
 
@@ -36,13 +39,19 @@ public final class ListWalk {
      * @param options of {@link io.kvorum.request.Operation#LIST}
      * @param prefixes of the keys that are shown, in their order; none begins with another
      */
-    public ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options, List<String> prefixes) {
+    ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options, List<String> prefixes) {
+        this.partial = !prefixes.contains(ListRequest.prefix(options));
         this.prefixes = new ArrayDeque<>(prefixes);
         this.bus = bus;
         this.clock = clock;
         this.options = RequestRules.ofList(options);
         this.timeoutMillis = rules.pageTimeoutMillis(options.get(RequestFields.TIMEOUT));
         this.after = options.get(RequestFields.AFTER);
+    }
+
+    /** Whether it leaves out the keys that the caller may not read. */
+    public boolean isPartial() {
+        return partial;
     }
 
     /** The next page, which has a key unless it is the last; null after that. */

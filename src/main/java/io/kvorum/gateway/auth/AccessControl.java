@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.kvorum.access.Account;
 import io.kvorum.access.Accounts;
@@ -141,7 +141,7 @@ public final class AccessControl {
     }
 
     /** Whether the routes for nodes refuse who does not prove to be one. Accounts would be worth nothing without that. */
-    boolean refusesUnprovenNodes() {
+    public boolean refusesUnprovenNodes() {
         return config.tls().mode() == TlsMode.REQUIRED
                 || (config.access().required() && (hasAccounts || signatures != null));
     }
@@ -198,7 +198,7 @@ public final class AccessControl {
         return signatures;
     }
 
-    public FailedLogins failedLogins() {
+    FailedLogins failedLogins() {
         return failedLogins;
     }
 
@@ -211,24 +211,32 @@ public final class AccessControl {
         return accounts;
     }
 
-    ClientNames clientNames() {
-        return clientNames;
+    /** Whether an account has this common name, or had it since the node started. */
+    public boolean isClientName(String commonName) {
+        return clientNames.contains(commonName);
     }
 
     /** Whether a node that is no member yet must have the cluster's secret, whatever its certificate. */
-    boolean asksNewcomersForSecret() {
+    public boolean asksNewcomersForSecret() {
         return signatures != null && config.access().required();
     }
 
-    boolean hasAccounts() {
+    public boolean hasAccounts() {
         return hasAccounts;
     }
 
-    void countPlain() {
+    public void countPlain() {
         plain.increment();
     }
 
-    void countAnonymous() {
-        anonymous.increment();
+    /** Whether a request gets in that names no account and proves no node. */
+    public boolean acceptAnonymous(Need need) {
+        if (need.isForNodesOnly() ? refusesUnprovenNodes() : refusesAnonymous()) {
+            return false;
+        }
+        if (hasAccounts || (need.isForNodesOnly() && signatures != null)) {
+            anonymous.increment();
+        }
+        return true;
     }
 }

@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -7,14 +7,13 @@ import io.kvorum.access.Accounts;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
 import io.kvorum.access.Tokens;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
 import java.security.MessageDigest;
 
 /** Finds the account of a request: that of its token, else that of its certificate. Used on one event loop. */
-final class Logins {
+public final class Authenticator {
     private static final String BEARER = "Bearer ";
 
     private static final int REMEMBERED = 1_024;
@@ -54,7 +53,7 @@ final class Logins {
         }
     }
 
-    Logins(AccessControl control, Clock clock) {
+    public Authenticator(AccessControl control, Clock clock) {
         this.control = control;
         this.clock = clock;
     }
@@ -62,38 +61,47 @@ final class Logins {
     /**
      * The account; null when the request names none.
      *
+     * @param header of authorization, null without one
      * @param certified null without a certificate
+     * @param connection any object that is the same for all requests of a connection
      * @throws KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
      */
-    Caller caller(HttpServerRequest request, Certified certified, Need need) {
-        String header = request.headers().get(HttpHeaders.AUTHORIZATION);
-        Login last = header == null ? null : lastLogins[place(request)];
+    public Caller account(String header, Certified certified, String address, Object connection, Need need) {
+        Login last = header == null ? null : lastLogins[place(connection)];
         if (last != null && last.among == control.accounts() && last.hasHeader(header)) {
             return valid(last.account, Caller.Kind.TOKEN, need);
         }
         if (header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            return ofToken(request, header, need);
+            return ofToken(header, address, connection, need);
         }
         Account account = certified == null ? null : control.accounts().ofCertificate(certified.commonName());
         return account == null ? null : valid(account, Caller.Kind.CERTIFICATE, need);
     }
 
-    private static int place(HttpServerRequest request) {
-        return System.identityHashCode(request.connection()) & (REMEMBERED - 1);
+    /** Counts the failure of a request with a token as a failed login; null when it is none. */
+    public FailedLogins.Penalty penalty(String address, Throwable failure) {
+        return failure instanceof KvorumException refusal
+                        && refusal.code() == FailureCode.UNAUTHENTICATED
+                        && !TokenFault.isOnlyUntimely(refusal)
+                ? control.failedLogins().add(address, refusal)
+                : null;
     }
 
-    private Caller ofToken(HttpServerRequest request, String header, Need need) {
+    private static int place(Object connection) {
+        return System.identityHashCode(connection) & (REMEMBERED - 1);
+    }
+
+    private Caller ofToken(String header, String address, Object connection, Need need) {
         String token = header.substring(BEARER.length()).strip();
         byte[] sha256 = digest.digest(token.getBytes(ISO_8859_1));
         Accounts accounts = control.accounts();
         Account account = accounts.ofToken(sha256);
         if (account != null) {
-            lastLogins[place(request)] = new Login(header, accounts, account);
+            lastLogins[place(connection)] = new Login(header, accounts, account);
             return valid(account, Caller.Kind.TOKEN, need);
         }
         if (control.jwts() != null && token.indexOf('.') >= 0) {
-            Caller claimed =
-                    control.jwts().caller(token, sha256, request.remoteAddress().hostAddress(), need);
+            Caller claimed = control.jwts().caller(token, sha256, address, need);
             // An account goes before the claims, so that the operator can narrow or revoke what a provider grants.
             Account named = accounts.ofJwtSubject(claimed.name());
             return named == null ? claimed : valid(named, Caller.Kind.JWT, need);

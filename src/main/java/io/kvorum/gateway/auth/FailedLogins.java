@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.kvorum.access.Strikes;
 import io.kvorum.failure.FailureCode;

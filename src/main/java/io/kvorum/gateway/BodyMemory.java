@@ -1,4 +1,4 @@
-package io.kvorum.http.server;
+package io.kvorum.gateway;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -15,7 +15,7 @@ public final class BodyMemory {
     private final AtomicLong taken = new AtomicLong();
 
     /** @param limit bytes that all bodies may take together at present; one alone may take more */
-    public BodyMemory(LongSupplier limit) {
+    BodyMemory(LongSupplier limit) {
         this.limit = limit;
     }
 
@@ -44,9 +44,17 @@ public final class BodyMemory {
         }
     }
 
-    /** Takes memory that cannot be refused any more. */
-    public void takeAnyway(long bytes) {
-        taken.addAndGet(bytes);
+    /**
+     * Takes memory for an answer.
+     *
+     * @param ofWrite then it is never refused: what was written is written, and a refusal would say that it was not
+     */
+    public void takeForAnswer(long bytes, boolean ofWrite) {
+        if (ofWrite) {
+            taken.addAndGet(bytes);
+        } else {
+            take(bytes);
+        }
     }
 
     public void giveBack(long bytes) {

@@ -1,8 +1,9 @@
-package io.kvorum.bus;
+package io.kvorum.gateway;
 
-import io.kvorum.bus.KeyRequests.KeyRequest;
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.KeyRequests.KeyRequest;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
@@ -12,6 +13,7 @@ import io.kvorum.request.RequestOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,15 +33,15 @@ public final class BatchItem {
     /** Members of a listed key that say nothing to a put. */
     private static final Map<String, Kind> LISTED = Map.of("timestamp", Kind.TEXT, "bytes", Kind.NUMBER);
 
-    private static final Map<String, Operation> OPERATIONS = Stream.of(
-                    Operation.GET, Operation.PUT, Operation.DELETE, Operation.PATCH)
+    private static final Map<String, Operation> OPERATIONS = Stream.of(Operation.values())
+            .filter(Operation::isOfKey)
             .collect(Collectors.toUnmodifiableMap(Operation::wireName, Function.identity()));
 
     private static final Map<Operation, JsonShape> SHAPES =
-            OPERATIONS.values().stream().collect(Collectors.toUnmodifiableMap(Function.identity(), BatchItem::shape));
+            Operation.table(Operation::isOfKey, operation -> shape(Set.of(operation)));
 
     /** Lets in whatever one of the operations may have: which one it is stands among it. */
-    private static final JsonShape ANY = JsonShape.ofRequest(WHAT, EXAMPLE, members());
+    private static final JsonShape ANY = shape(SHAPES.keySet());
 
     private final Supplier<JsonFields> members;
     private final long line;
@@ -82,19 +84,14 @@ public final class BatchItem {
         return line;
     }
 
-    private static JsonShape shape(Operation operation) {
-        Map<String, Kind> members = new HashMap<>(RequestFields.members(field -> field.isInMessage(operation)));
+    private static JsonShape shape(Set<Operation> operations) {
+        Map<String, Kind> members =
+                new HashMap<>(RequestFields.members(field -> operations.stream().anyMatch(field::isInMessage)));
         members.put(OP, Kind.TEXT);
-        if (operation == Operation.PUT) {
+        if (operations.contains(Operation.PUT)) {
             members.putAll(LISTED);
         }
         return JsonShape.ofRequest(WHAT, EXAMPLE, members);
-    }
-
-    private static Map<String, Kind> members() {
-        Map<String, Kind> members = new HashMap<>();
-        SHAPES.values().forEach(shape -> members.putAll(shape.members()));
-        return members;
     }
 
     /**

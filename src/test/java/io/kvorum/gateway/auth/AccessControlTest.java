@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.kvorum.http.guard;
+package io.kvorum.gateway.auth;
 
 import io.kvorum.access.Rights;
 import io.kvorum.failure.FailureCode;
@@ -9,11 +9,11 @@ import java.util.Map;
 public enum Need {
     /** Anybody: the probes. */
     NOTHING(null),
-    /** An account; the route asks whether it may read the key. */
+    /** An account; the gateway asks whether it may read the key. */
     READ(Rights.READ),
-    /** An account; the route asks whether it may write the key. */
+    /** An account; the gateway asks whether it may write the key. */
     WRITE(Rights.WRITE),
-    /** An account; the route asks for each item. */
+    /** An account; the gateway asks for each item. */
     READ_OR_WRITE(Rights.READ + " or " + Rights.WRITE),
     MONITOR(Rights.MONITOR),
     ADMIN(Rights.ADMIN),
@@ -26,7 +26,7 @@ public enum Need {
     /** Also such a node that tells of a later member list: it may have joined while this one was down. */
     MEMBER_OR_NEWS(Need.OF_MEMBERS);
 
-    static final String OF_MEMBERS = "member";
+    public static final String OF_MEMBERS = "member";
 
     private final String right;
 
@@ -35,20 +35,20 @@ public enum Need {
     }
 
     /** What a refusal says is missing. */
-    String right() {
+    public String right() {
         return right;
     }
 
-    boolean isForNodesOnly() {
+    public boolean isForNodesOnly() {
         return OF_MEMBERS.equals(right);
     }
 
-    boolean isForNodes() {
+    public boolean isForNodes() {
         return this == ADMIN_OR_NEWCOMER || this == MEMBER_OR_READ || isForNodesOnly();
     }
 
     /** The refusal of somebody who is not known. */
-    KvorumException unauthenticated(String why) {
+    public KvorumException unauthenticated(String why) {
         return new KvorumException(
                 FailureCode.UNAUTHENTICATED,
                 "The request needs the right " + right + ". " + why,

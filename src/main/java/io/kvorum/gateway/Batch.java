@@ -1,8 +1,10 @@
-package io.kvorum.bus;
+package io.kvorum.gateway;
 
-import io.kvorum.bus.KeyRequests.KeyRequest;
+import io.kvorum.access.Caller;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.KeyRequests.KeyRequest;
+import io.kvorum.port.Scheduler;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.request.RequestOptions;
@@ -13,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Runs the items of one batch: those of the same key one after the other, all others side by side. Answers come in the order of the
@@ -28,10 +29,16 @@ public final class Batch {
     /** How soon large answers are forgotten, in answers. */
     private static final int FADING = 8;
 
+    /** An answer with more bytes counts as memory until it is its turn. */
+    private static final int LARGE_ANSWER = 64 * 1024;
+
     private final KeyRequests requests;
+    private final Admission admission;
+    private final Scheduler scheduler;
+    private final Sender sender;
     private final Function<Operation, RequestOptions> others;
     private final String requestId;
-    private final Surroundings surroundings;
+    private final Transport transport;
     /** In the order of the items; the answers of all before them are on their way. */
     private final Queue<Place> places = new ArrayDeque<>();
     /** Of each key the last item that has no answer yet. */
@@ -46,35 +53,21 @@ public final class Batch {
     private boolean taking;
     private boolean stopped;
 
-    /** Where the items come from, what else is under way, and where the answers go. */
-    public interface Surroundings {
+    /** Who sent the batch. Each item asks anew, for an account may have been revoked since the batch began. */
+    public interface Sender {
+        Future<byte[]> asCaller(Function<Caller, Future<byte[]>> item);
+    }
+
+    /** Where the items come from, and where the answers go. */
+    public interface Transport {
         /** The next item; null when there is none at present. */
         BatchItem next();
 
         /** Whether more answers may come. */
         boolean hasRoom();
 
-        /** Whether there is room for one more request beside those under way; the batch itself is one of them. */
-        boolean begin();
-
-        /** One has ended for which there was room. */
-        void ended();
-
-        /** Does the work when there is room for a value of so many bytes. */
-        Future<byte[]> pass(int valueBytes, long timeoutMillis, Supplier<Future<byte[]>> work);
-
-        /**
-         * Takes memory for an answer until it is its turn ({@link #answer}).
-         *
-         * @param surely whether it must be had; else a {@link KvorumException} may refuse it
-         */
-        void keep(int answerBytes, boolean surely);
-
         /** The next answer, a line of JSON. */
         void answer(byte[] line);
-
-        /** Runs the task when others had their turn. */
-        void soon(Runnable task);
     }
 
     /** One item from when it is taken to its answer. */
@@ -92,21 +85,21 @@ public final class Batch {
         }
     }
 
-    /**
-     * Nothing has begun.
-     *
-     * @param others options that hold where an item does not say otherwise
-     * @param requestId for problems; null when there is none
-     */
-    public Batch(
+    Batch(
             KeyRequests requests,
+            Admission admission,
+            Scheduler scheduler,
+            Sender sender,
             Function<Operation, RequestOptions> others,
             String requestId,
-            Surroundings surroundings) {
+            Transport transport) {
         this.others = others;
         this.requests = requests;
+        this.admission = admission;
+        this.scheduler = scheduler;
+        this.sender = sender;
         this.requestId = requestId;
-        this.surroundings = surroundings;
+        this.transport = transport;
     }
 
     /** Whether all items that were taken have been answered. */
@@ -115,7 +108,7 @@ public final class Batch {
     }
 
     /** Takes as many items as there is room for. To be called when there are new ones, or new room for answers. */
-    public void goOn() {
+    public void advance() {
         if (taking) {
             return;
         }
@@ -124,13 +117,14 @@ public final class Batch {
             for (int taken = 0; hasRoom(); taken++) {
                 if (taken == MOST) {
                     // Bad items are answered at once and leave their room to the next; there may be very many.
-                    surroundings.soon(this::goOn);
+                    scheduler.soon(this::advance);
                     return;
                 }
-                if (unanswered > 0 && !surroundings.begin()) {
+                // The first item runs in the place of the batch itself.
+                if (unanswered > 0 && !admission.tryAdmitItem()) {
                     return;
                 }
-                BatchItem item = surroundings.next();
+                BatchItem item = transport.next();
                 if (item == null) {
                     leave();
                     return;
@@ -146,12 +140,12 @@ public final class Batch {
         return !stopped
                 && places.size() < MOST
                 && (places.isEmpty() || bytes + expected < MOST_BYTES)
-                && surroundings.hasRoom();
+                && transport.hasRoom();
     }
 
     private void leave() {
         if (unanswered > 0) {
-            surroundings.ended();
+            admission.release();
         }
     }
 
@@ -193,8 +187,10 @@ public final class Batch {
         Future<byte[]> answer;
         try {
             requireWanted();
-            answer = surroundings.pass(
-                    valueBytes(request), request.timeoutMillis(), () -> requests.answerWithStatus(request));
+            answer = admission.pass(
+                    valueBytes(request),
+                    request.timeoutMillis(),
+                    () -> sender.asCaller(caller -> requests.answerWithStatus(caller, request)));
         } catch (RuntimeException refused) {
             answer = Future.failedFuture(refused);
         }
@@ -213,7 +209,7 @@ public final class Batch {
         if (place.nextOfKey != null) {
             begin(place.nextOfKey);
         }
-        goOn();
+        advance();
     }
 
     private void answered(Place place, byte[] answer) {
@@ -225,20 +221,25 @@ public final class Batch {
         while (!places.isEmpty() && places.peek().answer != null) {
             Place first = places.remove();
             keep(first, 0);
-            surroundings.answer(first.answer);
+            admission.bodies().giveBack(counted(first.answer));
+            transport.answer(first.answer);
         }
     }
 
-    /** The answer, or why there is no room for it. What was written is written: a refusal would say that it was not. */
+    /** The answer, or why there is no room for it. */
     private byte[] kept(Place place, byte[] answer) {
         try {
-            surroundings.keep(answer.length, mayWrite(place));
+            admission.bodies().takeForAnswer(counted(answer), mayWrite(place));
             return answer;
         } catch (KvorumException refused) {
             byte[] problem = problem(place, refused);
-            surroundings.keep(problem.length, true);
+            admission.bodies().takeForAnswer(counted(problem), true);
             return problem;
         }
+    }
+
+    private static int counted(byte[] answer) {
+        return answer.length > LARGE_ANSWER ? answer.length : 0;
     }
 
     private static boolean mayWrite(Place place) {
@@ -246,7 +247,7 @@ public final class Batch {
     }
 
     private byte[] problem(Place place, Throwable failure) {
-        KvorumException known = Unforeseen.known("An item of the batch " + requestId, failure);
+        KvorumException known = InternalErrors.known("An item of the batch " + requestId, failure);
         Map<String, Object> facts = new LinkedHashMap<>();
         if (place.line > 0) {
             facts.put("line", place.line);

@@ -1,4 +1,4 @@
-package io.kvorum.http;
+package io.kvorum.gateway;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;

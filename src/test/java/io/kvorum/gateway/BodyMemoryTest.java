@@ -1,4 +1,4 @@
-package io.kvorum.http.server;
+package io.kvorum.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,77 @@
+package io.kvorum.gateway;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Bounds what clients have under way: requests and the memory of bodies for the whole node, large writes for each event loop. */
+public final class Admission {
+    private final int mostRequests;
+    private final AtomicInteger requests;
+    private final BodyMemory bodies;
+    /** Null when large writes pass at once. */
+    private final Turnstile large;
+
+    /** @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present */
+    public Admission(int mostRequests, LongSupplier bodyBytes) {
+        this(mostRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
+    }
+
+    private Admission(int mostRequests, AtomicInteger requests, BodyMemory bodies, Turnstile large) {
+        this.mostRequests = mostRequests;
+        this.requests = requests;
+        this.bodies = bodies;
+        this.large = large;
+    }
+
+    /** For one event loop: counts together with this one, and lets the loop's large writes take turns. */
+    public Admission onLoop(Scheduler loop) {
+        return new Admission(mostRequests, requests, bodies, new Turnstile(loop));
+    }
+
+    public BodyMemory bodies() {
+        return bodies;
+    }
+
+    /** Clients' requests under way. */
+    public int requests() {
+        return requests.get();
+    }
+
+    /** Counts a request until {@link #release}; throws OVERLOADED when there are as many as there may be. */
+    public void admit() {
+        if (!tryAdmit()) {
+            throw new KvorumException(
+                    FailureCode.OVERLOADED,
+                    "The node has " + mostRequests + " requests under way and takes no more (limits.inFlightRequests)",
+                    Map.of("limit", mostRequests));
+        }
+    }
+
+    /** Counts a further item of a batch, if there is room. Half of the places are left to single requests. */
+    boolean tryAdmitItem() {
+        return requests() < mostRequests / 2 && tryAdmit();
+    }
+
+    private boolean tryAdmit() {
+        if (requests.incrementAndGet() <= mostRequests) {
+            return true;
+        }
+        release();
+        return false;
+    }
+
+    public void release() {
+        requests.decrementAndGet();
+    }
+
+    /** Does a write of so many bytes when its turn comes, see {@link Turnstile#pass}. */
+    public <T> Future<T> pass(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
+        return large == null ? work.get() : large.pass(bytes, timeoutMillis, work);
+    }
+}

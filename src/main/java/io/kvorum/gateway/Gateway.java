@@ -1,0 +1,88 @@
+package io.kvorum.gateway;
+
+import io.kvorum.access.Caller;
+import io.kvorum.bus.ConfiguredRules;
+import io.kvorum.bus.CoordinatorMessages.Read;
+import io.kvorum.bus.CoordinatorMessages.Write;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.ListRequest;
+import io.kvorum.request.Operation;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.RequestRules;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import java.util.function.Function;
+
+/** What clients may do with keys. Each method throws FORBIDDEN when the caller lacks a right. Used on one event loop. */
+public final class Gateway {
+    private final NodeBus bus;
+    private final RequestRules rules;
+    private final ConflictPolicy conflicts;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Admission admission;
+
+    public Gateway(NodeBus bus, KvorumConfig config, Clock clock, Scheduler scheduler, Admission admission) {
+        this.bus = bus;
+        this.rules = ConfiguredRules.of(config);
+        this.conflicts = config.conflicts();
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.admission = admission;
+    }
+
+    /** Refuses as soon as the key is known, so that no body is read for a caller without the right. */
+    public static void authorize(Caller caller, Operation operation, String key) {
+        caller.require(operation, key);
+    }
+
+    /** Reads a key, and hands the answer to {@code then}: as a step of the caller's it would cost each read one more Future. */
+    public <T> Future<T> get(
+            Caller caller, ReadRequest request, long waitMillis, Function<ReadAnswer, Future<T>> then) {
+        authorize(caller, Operation.GET, request.key());
+        return bus.ask(new Read(request), waitMillis)
+                .compose(then, failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+    }
+
+    /** Does any operation that writes, see {@link WriteRequest#of}. */
+    public Future<WriteAnswer> write(
+            Caller caller,
+            Operation operation,
+            String key,
+            Value value,
+            RequestOptions options,
+            long deadlineNanos,
+            long waitMillis) {
+        authorize(caller, operation, key);
+        caller.requireSight(key, options, conflicts);
+        return bus.ask(new Write(WriteRequest.of(operation, key, value, options, deadlineNanos)), waitMillis);
+    }
+
+    /** Lists those of the keys that the caller may read. */
+    public ListWalk list(Caller caller, RequestOptions options) {
+        return new ListWalk(bus, rules, clock, options, caller.listable(ListRequest.prefix(options)));
+    }
+
+    /**
+     * A batch that has not begun. A refusal fails its item alone.
+     *
+     * @param others options that hold where an item does not say otherwise
+     * @param requestId for problems; null when there is none
+     */
+    public Batch batch(
+            Batch.Sender sender,
+            Function<Operation, RequestOptions> others,
+            String requestId,
+            Batch.Transport transport) {
+        return new Batch(
+                new KeyRequests(this, rules, clock), admission, scheduler, sender, others, requestId, transport);
+    }
+}

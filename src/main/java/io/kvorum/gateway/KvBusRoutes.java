@@ -1,0 +1,142 @@
+package io.kvorum.gateway;
+
+import io.kvorum.access.Caller;
+import io.kvorum.bus.Addresses;
+import io.kvorum.bus.ConfiguredRules;
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.VertxBus;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.json.JsonFields;
+import io.kvorum.json.JsonShape;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.AnswerJson;
+import io.kvorum.request.Operation;
+import io.kvorum.request.ProblemJson;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.runtime.VertxScheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The store for any verticle of the same Vert.x, in JSON objects. A message may have the members that {@link
+ * RequestFields} has for its operation. Replies have the shapes of {@link AnswerJson}; whatever goes wrong is a reply
+ * {@code {"error": problem}}, unless the message asks for a failed one by the header {@value #FAIL}.
+ */
+public final class KvBusRoutes {
+    private static final String WHAT = "The message";
+    private static final String FAIL = "fail";
+
+    private final Vertx vertx;
+    private final Addresses addresses;
+    private final Gateway gateway;
+    private final KeyRequests requests;
+    private final List<MessageConsumer<?>> consumers = new ArrayList<>();
+    private final Promise<Void> finished = Promise.promise();
+    /** Requests under way, and one more for as long as others are taken. */
+    private int open = 1;
+
+    /** To be made, started and stopped on one context. */
+    public KvBusRoutes(Vertx vertx, KvorumConfig config, Clock clock) {
+        this.vertx = vertx;
+        this.addresses = new Addresses(config.node().id());
+        NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
+        Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
+        Admission unlimited = new Admission(Integer.MAX_VALUE, () -> Long.MAX_VALUE);
+        this.gateway = new Gateway(bus, config, clock, scheduler, unlimited);
+        this.requests = new KeyRequests(gateway, ConfiguredRules.of(config), clock);
+    }
+
+    public void start() {
+        for (Operation operation : Operation.values()) {
+            JsonShape shape = JsonShape.ofRequest(
+                    WHAT, operation.messageExample(), RequestFields.members(field -> field.isInMessage(operation)));
+            serve(operation.wireName(), operation.isWrite(), body -> run(operation, fields(body, shape))
+                    .map(answer -> JsonObjects.read("The answer", answer)));
+        }
+        serve("batch", true, body -> BatchMessage.answer(body, gateway));
+    }
+
+    /**
+     * Takes no more requests.
+     *
+     * @return completes when those under way are answered, at the latest when their {@code timeoutMs} is over
+     */
+    public Future<Void> stop() {
+        consumers.forEach(MessageConsumer::unregister);
+        ended();
+        return finished.future();
+    }
+
+    private void ended() {
+        open--;
+        if (open == 0) {
+            finished.complete();
+        }
+    }
+
+    private Future<byte[]> run(Operation operation, JsonFields members) {
+        return operation.isOfKey()
+                ? requests.answer(Caller.ANYBODY, requests.read(operation, members, RequestOptions.NONE))
+                : gateway.list(Caller.ANYBODY, KeyRequests.options(operation, null, members))
+                        .answer(() -> {});
+    }
+
+    private void serve(String name, boolean write, Function<Object, Future<JsonObject>> work) {
+        // Of this Vert.x alone: in a clustered one another node of the same id would get every other request.
+        consumers.add(vertx.eventBus().localConsumer(addresses.kv(name), message -> answer(message, write, work)));
+    }
+
+    private void answer(Message<Object> message, boolean write, Function<Object, Future<JsonObject>> work) {
+        open++;
+        Future<JsonObject> answer;
+        try {
+            answer = work.apply(message.body());
+        } catch (RuntimeException e) {
+            answer = Future.failedFuture(e);
+        }
+        answer.onComplete(done -> {
+            try {
+                if (done.succeeded()) {
+                    message.reply(done.result());
+                } else {
+                    refuse(message, write, InternalErrors.known("A request over the event bus", done.cause()));
+                }
+            } finally {
+                // Whatever became of the reply: one that never ended would keep the node from stopping.
+                ended();
+            }
+        });
+    }
+
+    private static JsonFields fields(Object body, JsonShape shape) {
+        if (body instanceof JsonObject object) {
+            return JsonObjects.fields(object, shape);
+        }
+        throw new KvorumException(
+                FailureCode.INVALID_REQUEST,
+                WHAT + " must be a JsonObject like " + shape.example() + ", found "
+                        + (body == null ? "nothing" : "a " + body.getClass().getSimpleName()));
+    }
+
+    private static void refuse(Message<Object> message, boolean write, KvorumException failure) {
+        if ("true".equals(message.headers().get(FAIL))) {
+            message.fail(failure.code().status(), failure.code().code() + ": " + failure.getMessage());
+            return;
+        }
+        byte[] problem = ProblemJson.encode(failure, null, write);
+        message.reply(new JsonObject().put("error", new JsonObject(Buffer.buffer(problem))));
+    }
+}
