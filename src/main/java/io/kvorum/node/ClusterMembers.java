@@ -9,6 +9,7 @@ import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Introduction;
@@ -63,17 +64,16 @@ final class ClusterMembers implements Members.Ports {
         this.view = view;
         this.ports = ports;
         this.dependents = dependents;
-        Members.Start start = new Members.Start(
-                new Member(config.node().id(), address),
-                starting.topology(),
-                starting.lives(),
-                starting.levels(),
-                starting.foundingLevel(),
-                starting.lostRecords(),
-                starting.alwaysAlone(),
-                starting.forgotStarts());
+        Member self = new Member(config.node().id(), address);
         members = new Members(
-                start, config.placement(), config.quorum().w(), view.readGate(), ports.clock(), ports.entropy(), this);
+                self,
+                starting,
+                config.placement(),
+                config.quorum().w(),
+                view.readGate(),
+                ports.clock(),
+                ports.entropy(),
+                this);
         peers = new Peers(
                 ports.wire(),
                 NodeOptions.peers(config, address),

@@ -6,6 +6,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.peer.Peers;

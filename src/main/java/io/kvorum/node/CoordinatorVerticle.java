@@ -6,6 +6,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.KvBusRoutes;
 import io.kvorum.gateway.auth.AccessControl;
@@ -152,7 +153,7 @@ final class CoordinatorVerticle extends VerticleBase {
             discovery.unhurried().onSuccess(waits -> ready.tryComplete());
             discovery
                     .run()
-                    .compose(start -> vertx.executeBlocking(() -> StartingState.read(stored, start, config)))
+                    .compose(start -> vertx.executeBlocking(() -> StartingFiles.read(stored, start, config)))
                     .compose(this::begin)
                     .onSuccess(begun -> ready.tryComplete())
                     .onFailure(failure -> {

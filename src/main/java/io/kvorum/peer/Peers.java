@@ -48,7 +48,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     private final PeerSettings settings;
     private final PeerHttp http;
     private final Membership membership;
-    private final IncarnationWatch lifeWatch;
+    private final IncarnationWatch incarnations;
     private final LevelWatch levelWatch;
     private final Clock clock;
     private final Consumer<Runnable> soon;
@@ -72,7 +72,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     }
 
     /**
-     * @param lifeWatch what this node knows of the others' lives, and they of its own
+     * @param incarnations what this node knows of the others' lives, and they of its own
      * @param levelWatch the levels that this node and the others speak
      * @param soon runs a task when the loop has dealt with what has arrived by now
      */
@@ -80,20 +80,20 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             Wire wire,
             PeerSettings settings,
             Membership membership,
-            IncarnationWatch lifeWatch,
+            IncarnationWatch incarnations,
             LevelWatch levelWatch,
             Clock clock,
             Consumer<Runnable> soon,
             Entropy entropy) {
         this.settings = settings;
         this.membership = membership;
-        this.lifeWatch = lifeWatch;
+        this.incarnations = incarnations;
         this.levelWatch = levelWatch;
         this.clock = clock;
         this.soon = soon;
         this.entropy = entropy;
         this.http = new PeerHttp(
-                wire, settings, membership::topology, lifeWatch::lives, levelWatch::levels, entropy, this::observe);
+                wire, settings, membership::topology, incarnations::lives, levelWatch::levels, entropy, this::observe);
         connect(membership.topology().members());
     }
 
@@ -292,8 +292,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         if (node == null || life == null) {
             return;
         }
-        if (lifeWatch.isNews(node, life, knows)) {
-            hearing = lifeWatch.hear(node, life, knows);
+        if (incarnations.isNews(node, life, knows)) {
+            hearing = incarnations.hear(node, life, knows);
         }
         String levels = response.header(InternalHeaders.LEVEL);
         if (levelWatch.isNews(node, levels) && tellsOf(membership.topology(), response)) {

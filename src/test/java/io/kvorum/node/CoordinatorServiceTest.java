@@ -13,6 +13,7 @@ import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;

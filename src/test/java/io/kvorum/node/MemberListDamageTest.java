@@ -43,7 +43,7 @@ class MemberListDamageTest {
         StoredState state = new StoredState(files, stored, null, Lives.of(Life.first(() -> 7)), null, false, false);
         return new Lists(
                 starting,
-                StartingState.read(state, new Arrival.Start(starting, starting), CONFIG)
+                StartingFiles.read(state, new Arrival.Start(starting, starting), CONFIG)
                         .settled());
     }
 

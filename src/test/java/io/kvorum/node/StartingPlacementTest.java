@@ -19,7 +19,7 @@ class StartingPlacementTest {
     private static final Placement THREE = new Placement(3, 150);
 
     private static void keep(FaultyDisk disk, Placement configured, boolean mayChange) throws IOException {
-        StartingState.keepPlacement(new StateDirectory(disk, new ManualClock(), false), configured, mayChange);
+        StartingFiles.keepPlacement(new StateDirectory(disk, new ManualClock(), false), configured, mayChange);
     }
 
     private static FaultyDisk spreadBy(Placement placement) throws IOException {

@@ -2,10 +2,10 @@ package io.kvorum.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.VotingRights;
 import io.kvorum.cluster.Pledge;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
+import io.kvorum.cluster.VotingRights;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.ring.Placement;
@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 class StartingVoterTest {
     private final KvorumConfig config = KvorumConfig.defaults();
     private final VoterState state = new VoterState(
-            config.placement(), VotingRights.fresh(config.node().id(), VoterLists.NONE, () -> 7), new Pledge(3, 0, null));
+            config.placement(),
+            VotingRights.fresh(config.node().id(), VoterLists.NONE, () -> 7),
+            new Pledge(3, 0, null));
     private final byte[] file = VoterCodec.encode(state);
 
     private FaultyDisk disk() {
@@ -36,7 +38,7 @@ class StartingVoterTest {
 
     @Test
     void voter_stays_what_it_was() throws IOException {
-        assertThat(StartingState.voterUnder(config, StoredState.readVoter(directory(disk()), false), directory(disk())))
+        assertThat(StartingFiles.voterUnder(config, StoredState.readVoter(directory(disk()), false), directory(disk())))
                 .isEqualTo(state);
     }
 
@@ -63,6 +65,6 @@ class StartingVoterTest {
     void another_number_of_replicas_makes_a_new_voter() throws IOException {
         FaultyDisk disk = disk();
         VoterState before = new VoterState(new Placement(5, config.cluster().vnodes()), state.rights(), Pledge.NONE);
-        assertForgotten(StartingState.voterUnder(config, before, directory(disk)), disk);
+        assertForgotten(StartingFiles.voterUnder(config, before, directory(disk)), disk);
     }
 }

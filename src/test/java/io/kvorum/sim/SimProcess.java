@@ -6,6 +6,7 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
@@ -15,7 +16,7 @@ import io.kvorum.node.CoordinatorService;
 import io.kvorum.node.Discovery;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.node.NodeView;
-import io.kvorum.node.StartingState;
+import io.kvorum.node.StartingFiles;
 import io.kvorum.node.StateDirectory;
 import io.kvorum.node.StorageService;
 import io.kvorum.node.StoredState;
@@ -147,7 +148,7 @@ final class SimProcess {
 
     private Future<Void> begin(Arrival.Start start) {
         Promise<StartingState> read = Promise.promise();
-        loop.run(() -> StartingState.read(stored, start, config), read::complete, read::fail);
+        loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
         return read.future().compose(starting -> {
             coordinator = new CoordinatorService(
                     config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));

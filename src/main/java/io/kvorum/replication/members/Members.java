@@ -3,8 +3,8 @@ package io.kvorum.replication.members;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Entropy;
@@ -19,7 +19,7 @@ import java.util.Map;
 
 /** The entry to this folder: the member list, and what this node knows of the members' incarnations, levels and clocks. */
 public final class Members implements Subsystem {
-    private final Start start;
+    private final StartingState start;
     private final Ports ports;
     private final ReadGate readGate;
     private final Membership membership;
@@ -30,24 +30,6 @@ public final class Members implements Subsystem {
     private final StartupGate startup;
     /** Completes when a loss that recovery found is on disk. */
     private Future<Void> remembered;
-
-    /**
-     * What this node knows when it starts.
-     *
-     * @param foundingLevel the level that all founders of a new cluster speak
-     * @param lostRecords whether recovery had to leave records out
-     * @param alwaysAlone whether these data never heard of another node, which might have what they lost
-     * @param forgotStarts whether there are records, but no memory of the starts that wrote them
-     */
-    public record Start(
-            Member self,
-            Topology topology,
-            Lives lives,
-            Levels levels,
-            int foundingLevel,
-            boolean lostRecords,
-            boolean alwaysAlone,
-            boolean forgotStarts) {}
 
     /** This node's disk, the other members, and the other parts of this node. */
     public interface Ports extends TopologyStore, IncarnationWatch.Store, LevelWatch.Ports, ClockWatch.Ports {
@@ -69,14 +51,15 @@ public final class Members implements Subsystem {
 
     /** @param w replicas that have an acknowledged write */
     public Members(
-            Start start,
+            Member member,
+            StartingState start,
             Placement placement,
             int w,
             ReadGate readGate,
             ClusterClock clock,
             Entropy entropy,
             Ports ports) {
-        String self = start.self().id();
+        String self = member.id();
         this.start = start;
         this.ports = ports;
         this.readGate = readGate;
@@ -85,7 +68,7 @@ public final class Members implements Subsystem {
                 new IncarnationWatch(self, start.topology(), start.lives(), w, ports, entropy, readGate, ports::behind);
         levels = new LevelWatch(start.topology(), start.levels(), ports);
         clocks = new ClockWatch(self, clock, start.topology(), ports);
-        local = new LocalMember(start.self(), () -> ports.attributes(levels.levels()), membership);
+        local = new LocalMember(member, () -> ports.attributes(levels.levels()), membership);
         startup = new StartupGate(ports::pingAll, incarnations, ports::renewActor);
     }
 

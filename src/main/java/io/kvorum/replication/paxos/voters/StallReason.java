@@ -39,7 +39,7 @@ record StallReason(String text, boolean mayPass) {
         if (!tally.isUpToDate()) {
             return ofElection(tally);
         }
-        return tally.own().rights().lacks(tally.lists().last()).isEmpty() ? null : ofIntake(tally, troubles);
+        return tally.own().rights().lacks(tally.lists().last()).isEmpty() ? null : ofTransfer(tally, troubles);
     }
 
     static StallReason tooFew(StatusTally tally, int n) {
@@ -75,7 +75,7 @@ record StallReason(String text, boolean mayPass) {
                 true);
     }
 
-    private static StallReason ofIntake(StatusTally tally, List<String> troubles) {
+    private static StallReason ofTransfer(StatusTally tally, List<String> troubles) {
         List<Voter> gone = tally.sources(tally.lists().last()).stream()
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();

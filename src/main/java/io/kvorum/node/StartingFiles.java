@@ -2,8 +2,7 @@ package io.kvorum.node;
 
 import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.DataLossCheck;
-import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
@@ -12,31 +11,10 @@ import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * What a node knows of itself and its cluster when it starts.
- *
- * @param topology the member list to start with
- * @param settled the last one for which this node held all its key ranges
- * @param lives the life of its data, this start included, and what it knows of the others'
- * @param levels the levels that it speaks and uses, and what it heard of the others'
- * @param foundingLevel see {@link Arrival.Start}
- * @param voter what it is as a voter; null when it is a new one
- * @param lostRecords whether recovery had to leave records out
- * @param alwaysAlone whether these data never heard of another node, which might have what they lost
- * @param forgotStarts whether there are records, but no memory of the starts that wrote them
- * @param notices what an operator should know
- */
-public record StartingState(
-        Topology topology,
-        Topology settled,
-        Lives lives,
-        Levels levels,
-        int foundingLevel,
-        VoterState voter,
-        boolean lostRecords,
-        boolean alwaysAlone,
-        boolean forgotStarts,
-        List<String> notices) {
+/** Brings the state files in line with the cluster that a starting node has found. */
+public final class StartingFiles {
+    private StartingFiles() {}
+
     /**
      * Adds to what the disk says what the others have told. Blocks.
      *
