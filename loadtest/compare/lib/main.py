@@ -16,6 +16,7 @@ import conditional
 import features
 import growth
 import heap
+import idempotency
 import lists
 import overload
 import rate
@@ -44,6 +45,7 @@ MODES = {
     "conditional": conditional,
     "lists": lists,
     "sessions": sessions,
+    "idempotency": idempotency,
     "builds": builds,
     "heap": heap,
     "security": security,
@@ -131,7 +133,7 @@ def parser():
         help="few, restarted with, many (default: 100000,1000000,5000000)",
     )
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
-    add("--minutes", type=positive, metavar="N", help="of sessions (default: 12)")
+    add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar)")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory)")

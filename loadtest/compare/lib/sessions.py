@@ -13,19 +13,26 @@ CONNECTIONS = 64
 KEYS = 2_000_000_000
 
 
-def run(context: Any) -> None:
-    options = context.options
-    load = Load("EXPIRE", CONNECTIONS, KEYS, options.value_bytes, prefix="session-", rate=RATE)
+def load_of_minute(context: Any, op: str, minute: int) -> Any:
+    return Load(op, CONNECTIONS, KEYS, context.options.value_bytes, prefix=f"session-{minute}-", rate=RATE)
+
+
+def memory_by_minute(context: Any, subject: Any, op: str, title: str) -> None:
+    minutes = context.options.minutes
     headers = ["minute", "PUT/s", "failed", "keys", "records MiB", "heap MiB"]
     rows = []
-    with context.started(Kvorum3) as subject:
-        # The first write waits until all members are known to understand a ttl.
-        wrk(subject, load, options.warmup, 0)
-        subject.servers.pop().kill()
-        for minute in range(1, options.minutes + 1):
-            progress(f"minute {minute} of {options.minutes}")
-            result = wrk(subject, load, 60, minute)
-            memory = (metric(subject.metrics(), "kvorum_record_memory_bytes"), live_heap_bytes(subject.servers[0]))
-            rows.append([minute, result["good_per_second"], result["failed"], subject.key_count(), *(size / 2**20 for size in memory)])
+    for minute in range(1, minutes + 1):
+        progress(f"minute {minute} of {minutes}")
+        result = wrk(subject, load_of_minute(context, op, minute), 60, minute)
+        memory = (metric(subject.metrics(), "kvorum_record_memory_bytes"), live_heap_bytes(subject.servers[0]))
+        rows.append([minute, result["good_per_second"], result["failed"], subject.key_count(), *(size / 2**20 for size in memory)])
     context.save({"minutes": [dict(zip(headers, row, strict=True)) for row in rows]})
-    table("node1, with node3 dead; the heap after a full collection", headers, rows)
+    table(f"{title}; the heap after a full collection", headers, rows)
+
+
+def run(context: Any) -> None:
+    with context.started(Kvorum3) as subject:
+        # The nodes get to know each other before one of them dies.
+        wrk(subject, load_of_minute(context, "EXPIRE", 0), context.options.warmup, 0)
+        subject.servers.pop().kill()
+        memory_by_minute(context, subject, "EXPIRE", "node1, with node3 dead")
