@@ -1,16 +1,9 @@
 package io.kvorum.cluster;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.JsonBytes;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.StrictJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,10 +26,6 @@ import java.util.function.ToIntFunction;
  * <p>Immutable; callable from any thread.
  */
 public final class Levels {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
     private final String node;
     private final SpokenLevels own;
     private final String ownText;
@@ -187,22 +176,14 @@ public final class Levels {
 
     /** One line of JSON without its newline, closed by a checksum. */
     public byte[] toJson() {
-        try (ByteArrayBuilder bytes = new ByteArrayBuilder(128)) {
-            try (JsonGenerator json = JSON.createGenerator(bytes)) {
-                json.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
-                json.writeStartObject();
-                json.writeNumberField("uses", own.uses());
-                json.writeObjectFieldStart("heard");
-                for (var told : heard.entrySet()) {
-                    json.writeStringField(told.getKey(), told.getValue());
-                }
-                json.writeEndObject();
+        return JsonBytes.sealed(json -> {
+            json.writeNumberField("uses", own.uses());
+            json.writeObjectFieldStart("heard");
+            for (var told : heard.entrySet()) {
+                json.writeStringField(told.getKey(), told.getValue());
             }
-            byte[] open = bytes.toByteArray();
-            return Checksum.seal(open, open.length);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Writing JSON to memory failed", e);
-        }
+            json.writeEndObject();
+        });
     }
 
     /**
@@ -212,11 +193,7 @@ public final class Levels {
      * @throws MalformedRecordException when the checksum fails or the content is something else
      */
     public static Levels fromJson(byte[] line, String node, SpokenLevels own) throws MalformedRecordException {
-        if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The checksum does not match");
-        }
-        try (JsonParser json = JSON.createParser(line)) {
-            StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);
+        return StrictJson.readSealed(line, "list of levels", json -> {
             long uses = StrictJson.numberField(json, "uses");
             StrictJson.field(json, "heard");
             StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);
@@ -228,9 +205,7 @@ public final class Levels {
             }
             StrictJson.end(json);
             return new Levels(node, own, heard).using((int) Math.min(uses, own.requires()));
-        } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Not a list of levels: " + StrictJson.reason(e));
-        }
+        });
     }
 
     @Override

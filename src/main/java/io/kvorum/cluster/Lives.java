@@ -1,17 +1,10 @@
 package io.kvorum.cluster;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.JsonBytes;
 import io.kvorum.port.Entropy;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.StrictJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,10 +21,6 @@ import java.util.TreeMap;
  * <p>Immutable; callable from any thread.
  */
 public final class Lives {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
     /** So many earlier starts are remembered. When another node names an older one, it is believed. */
     private static final int PAST = 64;
 
@@ -125,27 +114,19 @@ public final class Lives {
 
     /** One line of JSON without its newline, closed by a checksum. */
     public byte[] toJson() {
-        try (ByteArrayBuilder bytes = new ByteArrayBuilder(128)) {
-            try (JsonGenerator json = JSON.createGenerator(bytes)) {
-                json.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
-                json.writeStartObject();
-                json.writeStringField("own", ownText);
-                json.writeArrayFieldStart("past");
-                for (Life earlier : past) {
-                    json.writeString(earlier.toString());
-                }
-                json.writeEndArray();
-                json.writeObjectFieldStart("known");
-                for (var entry : known.entrySet()) {
-                    json.writeStringField(entry.getKey(), entry.getValue());
-                }
-                json.writeEndObject();
+        return JsonBytes.sealed(json -> {
+            json.writeStringField("own", ownText);
+            json.writeArrayFieldStart("past");
+            for (Life earlier : past) {
+                json.writeString(earlier.toString());
             }
-            byte[] open = bytes.toByteArray();
-            return Checksum.seal(open, open.length);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Writing JSON to memory failed", e);
-        }
+            json.writeEndArray();
+            json.writeObjectFieldStart("known");
+            for (var entry : known.entrySet()) {
+                json.writeStringField(entry.getKey(), entry.getValue());
+            }
+            json.writeEndObject();
+        });
     }
 
     /**
@@ -154,11 +135,7 @@ public final class Lives {
      * @throws MalformedRecordException when the checksum fails or the content is something else
      */
     public static Lives fromJson(byte[] line) throws MalformedRecordException {
-        if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The checksum does not match");
-        }
-        try (JsonParser json = JSON.createParser(line)) {
-            StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);
+        return StrictJson.readSealed(line, "list of lives", json -> {
             Life own = Life.parse(StrictJson.textField(json, "own"));
             StrictJson.field(json, "past");
             StrictJson.expect(json.nextToken(), JsonToken.START_ARRAY);
@@ -177,9 +154,7 @@ public final class Lives {
             }
             StrictJson.end(json);
             return new Lives(own, past, known);
-        } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Not a list of lives: " + StrictJson.reason(e));
-        }
+        });
     }
 
     @Override

@@ -1,18 +1,13 @@
 package io.kvorum.cluster;
 
 import com.dynatrace.hash4j.hashing.Hashing;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.kvorum.cluster.MemberEntry.Status;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.JsonBytes;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.StrictJson;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,48 +26,32 @@ import java.util.TreeMap;
  * digest are those of the first level.
  */
 final class TopologyCodec {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
     private TopologyCodec() {}
 
     static byte[] encode(Topology topology) {
-        try (ByteArrayBuilder bytes = new ByteArrayBuilder(256)) {
-            try (JsonGenerator json = JSON.createGenerator(bytes)) {
-                json.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
+        return JsonBytes.sealed(json -> {
+            json.writeNumberField("epoch", topology.epoch());
+            json.writeArrayFieldStart("members");
+            for (MemberEntry entry : topology.entries()) {
                 json.writeStartObject();
-                json.writeNumberField("epoch", topology.epoch());
-                json.writeArrayFieldStart("members");
-                for (MemberEntry entry : topology.entries()) {
-                    json.writeStartObject();
-                    json.writeStringField("id", entry.id());
-                    json.writeStringField("address", entry.member().address());
-                    json.writeStringField("status", entry.status().wireName());
-                    json.writeNumberField("changedAt", entry.changedAt());
-                    if (entry.describedAt() > 0) {
-                        json.writeNumberField("describedAt", entry.describedAt());
-                    }
-                    for (var attribute : entry.attributes().entrySet()) {
-                        json.writeStringField(attribute.getKey(), attribute.getValue());
-                    }
-                    json.writeEndObject();
+                json.writeStringField("id", entry.id());
+                json.writeStringField("address", entry.member().address());
+                json.writeStringField("status", entry.status().wireName());
+                json.writeNumberField("changedAt", entry.changedAt());
+                if (entry.describedAt() > 0) {
+                    json.writeNumberField("describedAt", entry.describedAt());
                 }
-                json.writeEndArray();
+                for (var attribute : entry.attributes().entrySet()) {
+                    json.writeStringField(attribute.getKey(), attribute.getValue());
+                }
+                json.writeEndObject();
             }
-            byte[] open = bytes.toByteArray();
-            return Checksum.seal(open, open.length);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Writing JSON to memory failed", e);
-        }
+            json.writeEndArray();
+        });
     }
 
     static Topology decode(byte[] line) throws MalformedRecordException {
-        if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The topology's checksum does not match");
-        }
-        try (JsonParser json = JSON.createParser(line)) {
-            StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);
+        return StrictJson.readSealed(line, "topology", json -> {
             long epoch = StrictJson.numberField(json, "epoch");
             StrictJson.field(json, "members");
             StrictJson.expect(json.nextToken(), JsonToken.START_ARRAY);
@@ -82,9 +61,7 @@ final class TopologyCodec {
             }
             StrictJson.end(json);
             return Topology.of(epoch, entries);
-        } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Not a topology: " + StrictJson.reason(e));
-        }
+        });
     }
 
     private static MemberEntry readEntry(JsonParser json) throws IOException {

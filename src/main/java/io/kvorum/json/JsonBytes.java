@@ -35,6 +35,12 @@ public final class JsonBytes {
         return bytes(valueBytes, members, false);
     }
 
+    /** An object without clients' values, closed by a {@link Checksum}. */
+    public static byte[] sealed(Members members) {
+        byte[] closed = object(members);
+        return Checksum.seal(closed, closed.length - 1);
+    }
+
     /** An object without clients' values, as a line of its own: in a terminal the prompt shall not stand behind it. */
     public static byte[] line(Members members) {
         return line(0, members);

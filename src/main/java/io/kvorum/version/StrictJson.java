@@ -1,8 +1,11 @@
 package io.kvorum.version;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.kvorum.json.Checksum;
 import io.kvorum.json.Utf8;
 import java.io.IOException;
 import java.util.TreeMap;
@@ -13,7 +16,29 @@ import java.util.TreeMap;
  * bytes are no JSON at all.
  */
 public final class StrictJson {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
     private StrictJson() {}
+
+    /** Reads the members of an object, up to its {@link #end}. */
+    public interface Members<T> {
+        T read(JsonParser json) throws IOException;
+    }
+
+    /** Reads an object that a checksum closes; {@code what} names it in the refusal. */
+    public static <T> T readSealed(byte[] line, String what, Members<T> members) throws MalformedRecordException {
+        if (!Checksum.matches(line, 0, line.length)) {
+            throw MalformedRecordException.checksum("The checksum does not match");
+        }
+        try (JsonParser json = JSON.createParser(line)) {
+            expect(json.nextToken(), JsonToken.START_OBJECT);
+            return members.read(json);
+        } catch (IOException | IllegalArgumentException e) {
+            throw MalformedRecordException.content("Not a " + what + ": " + reason(e));
+        }
+    }
 
     /** Refuses a token other than the expected one; null stands for the end of the input. */
     public static void expect(JsonToken found, JsonToken expected) {
