@@ -2,6 +2,7 @@ package io.kvorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.released.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The pages for people can be read, and lead to each other. */
 class DocumentsTest {
     private static final int LONG_SENTENCE = 30;
+    private static final int MOST_WORDS = 4_500;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```$");
     private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)]\\(([^)]*)\\)");
@@ -24,6 +28,8 @@ class DocumentsTest {
     private static final Pattern NO_PROSE = Pattern.compile("(?m)^(\\||#).*$|<!--.*?-->");
     private static final Pattern PARAGRAPH_END = Pattern.compile("\n\\s*(\n|[-*] |\\d+\\. )");
     private static final Pattern SENTENCE_END = Pattern.compile("(?<=[.!?])[)*\"]*\\s+");
+    private static final Pattern INLINE_CODE = Pattern.compile("`[^`]*`");
+    private static final Pattern HEX_WORD = Pattern.compile("(?<![\\w@])[0-9a-f]{7,40}\\b");
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(Path.of("src/docs"))) {
@@ -87,5 +93,32 @@ class DocumentsTest {
         assertThat(tooLong)
                 .as("sentences of more than %d words, of %d", LONG_SENTENCE, sentences.size())
                 .hasSizeLessThanOrEqualTo(sentences.size() / 10);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void no_page_is_too_long(Path page) throws IOException {
+        assertThat(Files.readString(page).strip().split("\\s+").length)
+                .as("words, as wc -w counts them; give a topic a page of its own")
+                .isLessThanOrEqualTo(MOST_WORDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void only_commands_name_a_commit(Path page) {
+        // Inline code of several words is taken for a command.
+        String withoutCommands = INLINE_CODE
+                .matcher(text(page))
+                .replaceAll(code -> code.group().contains(" ") ? "" : Matcher.quoteReplacement(code.group()));
+        assertThat(HEX_WORD.matcher(withoutCommands).results().map(MatchResult::group))
+                .as("commit hashes; name the version instead")
+                .noneMatch(DocumentsTest::isCommit);
+    }
+
+    /** A hash of digits alone looks like any number, so it is found only if it is that of a release. */
+    private static boolean isCommit(String hex) {
+        boolean hasLettersAndDigits = hex.matches(".*[a-f].*") && hex.matches(".*\\d.*");
+        return hasLettersAndDigits
+                || Stream.of(Release.values()).anyMatch(release -> hex.startsWith(release.toString()));
     }
 }
