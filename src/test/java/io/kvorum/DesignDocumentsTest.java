@@ -8,11 +8,70 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The design pages describe the code as it is. */
 class DesignDocumentsTest {
     private static final Path DESIGN = Path.of("src/docs/design");
+    private static final Path MAIN = Path.of("src/main/java/io/kvorum");
+    private static final Path TESTS = Path.of("src/test/java/io/kvorum");
+
+    /** A class in backticks, with or without its folder and a member: {@code node/Node}, {@code Clock.isConfirmed}. */
+    private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+/)*[A-Z][a-z]\\w*)(?:\\.\\w+)?`");
+
+    private static final Pattern PACKAGE = Pattern.compile("`([a-z/]+)`");
+    private static final Set<String> VERTX_CLASSES = Set.of("Future", "Promise");
+
+    private static List<Path> walk(Path root) throws IOException {
+        try (Stream<Path> paths = Files.walk(root)) {
+            return paths.toList();
+        }
+    }
+
+    private static List<String> found(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+
+    static Stream<Path> pages() throws IOException {
+        return Stream.concat(
+                walk(DESIGN).stream().filter(Files::isRegularFile), Stream.of(Path.of("src/docs/testing.md")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void every_class_that_a_page_names_exists(Path page) throws IOException {
+        List<Path> sources =
+                Stream.concat(walk(MAIN).stream(), walk(TESTS).stream()).toList();
+        List<String> named = found(CLASS, Files.readString(page));
+        assertThat(named)
+                .isNotEmpty()
+                .filteredOn(name -> !VERTX_CLASSES.contains(name))
+                .filteredOn(name -> sources.stream().noneMatch(source -> source.endsWith(name + ".java")))
+                .as("classes that %s names, but that have moved or are gone", page)
+                .isEmpty();
+    }
+
+    @Test
+    void the_overview_lists_every_top_level_package_and_none_that_is_gone() throws IOException {
+        List<String> listed = Files.readAllLines(DESIGN.resolve("overview.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Package |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .flatMap(row -> found(PACKAGE, row.substring(0, row.indexOf('|', 1))).stream())
+                .toList();
+        List<String> folders = walk(MAIN).stream()
+                .filter(path -> Files.isDirectory(path) && !path.equals(MAIN))
+                .map(folder -> MAIN.relativize(folder).toString())
+                .toList();
+        assertThat(listed)
+                .isSubsetOf(folders)
+                .containsAll(
+                        folders.stream().filter(folder -> !folder.contains("/")).toList());
+    }
 
     @Test
     void every_question_between_nodes_has_its_row() throws IOException {
