@@ -27,6 +27,8 @@ public record Account(
         String changedBy) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
     private static final Pattern SHA256 = Pattern.compile("[0-9A-Fa-f]{64}");
+    private static final int RETIRED_STEM = 40;
+    private static final int RETIRED_DIGITS = 8;
 
     /** @throws IllegalArgumentException when a part is not as it must be */
     public Account {
@@ -60,6 +62,18 @@ public record Account(
 
     public Account revokedBy(String who) {
         return new Account(name, sha256, commonName, jwtSubject, rights, expires, true, who);
+    }
+
+    /** This account of a certificate or JWT subject, once another has taken its name. */
+    Account retired() {
+        return new Account(retiredName(), sha256, commonName, jwtSubject, rights, expires, true, changedBy);
+    }
+
+    /** The name of {@link #retired}. It differs from one common name or JWT subject to the next. */
+    public String retiredName() {
+        String proof = commonName != null ? "CN=" + commonName : "sub=" + jwtSubject;
+        return name.substring(0, Math.min(name.length(), RETIRED_STEM)) + ".revoked-"
+                + Tokens.sha256(proof).substring(0, RETIRED_DIGITS);
     }
 
     public boolean hasExpired(long wallMillis) {

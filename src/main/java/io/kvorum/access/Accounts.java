@@ -77,6 +77,23 @@ public final class Accounts {
         return new Accounts(all.values());
     }
 
+    /**
+     * As {@link #with}, but a common name or JWT subject that the replaced account had stays, in a revoked account of its own. Without
+     * one, its certificate could pass for a new node's, and its JWTs would get the rights that they claim.
+     */
+    public Accounts withSuccessor(Account account) {
+        Map<String, Account> all = new TreeMap<>(byName);
+        Account old = named(account.name());
+        if (old != null && old.sha256() == null) {
+            all.put(old.retiredName(), old.retired());
+        }
+        if (account.sha256() == null) {
+            all.remove(account.retiredName());
+        }
+        all.put(account.name(), account);
+        return new Accounts(all.values());
+    }
+
     /** The same for the same accounts, however their files are laid out and whoever wrote them. */
     public String digest() {
         List<Account> unsigned = byName.values().stream()

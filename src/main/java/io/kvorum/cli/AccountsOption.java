@@ -72,7 +72,7 @@ final class AccountsOption {
         FileFailures.named("Changing", file.path().toString(), () -> {
             try (FileReplacement replacement = FileReplacement.locked(file.path(), PATIENCE)) {
                 Accounts before = Files.notExists(file.path()) ? Accounts.NONE : read(file);
-                replacement.commit(AccountsCodec.encode(before.with(choice.apply(before))));
+                replacement.commit(AccountsCodec.encode(before.withSuccessor(choice.apply(before))));
             }
         });
         file.exposure().ifPresent(warning -> console.tell("warning: " + warning));

@@ -117,7 +117,7 @@ final class TokenCreateCommand implements Runnable {
                         "The account " + name + " exists in " + file.path()
                                 + "; choose another name, or end it first: kvorum token revoke " + name);
             }
-            requireFreeSubject(before);
+            requireFreeSubject(before, account);
             return account;
         });
         if (token != null) {
@@ -127,9 +127,9 @@ final class TokenCreateCommand implements Runnable {
     }
 
     /** An account that has ended keeps its subject, whose JWTs would otherwise get the rights that they claim. */
-    private void requireFreeSubject(Accounts before) {
+    private void requireFreeSubject(Accounts before, Account account) {
         Account other = jwtSubject == null ? null : before.ofJwtSubject(jwtSubject);
-        if (other != null && !other.name().equals(name)) {
+        if (other != null && !other.name().equals(name) && !other.name().equals(account.retiredName())) {
             throw new CliException(
                     Exit.CONFLICT,
                     "account_exists",

@@ -97,6 +97,30 @@ class TokenCommandTest extends CliTest {
         assertThat(accounts().ofJwtSubject(subject).rights().words()).containsExactly("monitor");
     }
 
+    @ParameterizedTest
+    @CsvSource({"--common-name, --common-name=new", "--common-name, --admin", "--jwt-subject, --jwt-subject=new"})
+    void a_revoked_certificate_or_subject_stays_revoked_when_its_name_is_used_again(String flag, String successor)
+            throws IOException {
+        String name = "n".repeat(64);
+        token("create " + name + " --all " + flag + " old");
+        token("revoke " + name);
+        assertThat(accounts().all()).hasSize(1);
+
+        assertThat(token("create " + name + " --monitor " + successor).exit()).isZero();
+        assertThat(accounts().named(name).revoked()).isFalse();
+        assertThat(holderOfOld(flag).revoked()).isTrue();
+
+        token("revoke " + name);
+        assertThat(token("create " + name + " --all " + flag + " old").exit()).isZero();
+        assertThat(holderOfOld(flag)).isEqualTo(accounts().named(name));
+    }
+
+    private Account holderOfOld(String flag) throws IOException {
+        return flag.equals("--common-name")
+                ? accounts().ofCertificate("old")
+                : accounts().ofJwtSubject("old");
+    }
+
     @Test
     void a_name_is_free_again_when_its_account_has_ended() throws IOException {
         Files.writeString(
