@@ -3,6 +3,7 @@ package io.kvorum.recipe;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import io.vertx.core.shareddata.Lock;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,12 +17,15 @@ public final class KvLock implements Lock {
     private final Confinement confinement;
     private final String name;
     private final Lease lease;
+    private final Consumer<Future<Void>> finishBeforeClose;
     private volatile boolean released;
 
-    KvLock(Confinement confinement, String name, Lease lease) {
+    /** @param finishBeforeClose is given each release for which the caller cannot wait */
+    KvLock(Confinement confinement, String name, Lease lease, Consumer<Future<Void>> finishBeforeClose) {
         this.confinement = confinement;
         this.name = name;
         this.lease = lease;
+        this.finishBeforeClose = finishBeforeClose;
         // Code that knows only the interface of Vert.x cannot ask.
         lease.lost().onSuccess(reason -> LOG.warn("The lock {} is lost: {}", Json.encode(name), reason));
     }
@@ -57,10 +61,10 @@ public final class KvLock implements Lock {
         return confinement.run(lease::release);
     }
 
-    /** As {@link #unlock()}, but nobody can wait for it, and a failure is only logged. */
+    /** As {@link #unlock()}, but a failure is only logged, and only the {@code close} of a {@code KvConnection} waits for it. */
     @Override
     public void release() {
-        unlockOrLog();
+        finishBeforeClose.accept(unlockOrLog());
     }
 
     /** Always succeeds. */

@@ -13,6 +13,7 @@ import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -29,14 +30,17 @@ public final class KvSharedData implements SharedData {
     private final Confinement confinement;
     private final Counting counting;
     private final LockOptions lockOptions;
+    private final Consumer<Future<Void>> finishBeforeClose;
 
-    private KvSharedData(Vertx vertx, KvClient client, LockOptions lockOptions) {
+    private KvSharedData(
+            Vertx vertx, KvClient client, LockOptions lockOptions, Consumer<Future<Void>> finishBeforeClose) {
         this.vertx = vertx;
         this.client = client;
         this.queues = Queues.of(vertx);
         this.confinement = queues.confinement();
         this.counting = new Counting(client);
         this.lockOptions = lockOptions;
+        this.finishBeforeClose = finishBeforeClose;
     }
 
     /** Shared data through a client of this Vert.x. The caller closes the client, after it has released its locks. */
@@ -47,12 +51,17 @@ public final class KvSharedData implements SharedData {
     /** As {@link #create(Vertx, KvClient)}, with the options of locks that are taken without any. */
     public static KvSharedData create(Vertx vertx, KvClient client, LockOptions lockOptions) {
         return new KvSharedData(
-                vertx, Objects.requireNonNull(client, "client"), Objects.requireNonNull(lockOptions, "lockOptions"));
+                vertx,
+                Objects.requireNonNull(client, "client"),
+                Objects.requireNonNull(lockOptions, "lockOptions"),
+                release -> {});
     }
 
     /** Shared data for a program that has no Vert.x. {@link KvConnection#await} waits for its futures. */
     public static KvSharedData create(KvConnection connection) {
-        return create(connection.vertx(), connection.client());
+        // A stage counts as a request in flight, and closing the connection waits for those.
+        return new KvSharedData(
+                connection.vertx(), connection.client(), LockOptions.DEFAULT, connection.async()::stage);
     }
 
     /** Takes a lock with the default options; see {@link #lock(String, LockOptions)}. */
@@ -68,8 +77,9 @@ public final class KvSharedData implements SharedData {
     public Future<KvLock> lock(String name, LockOptions options) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(options, "options");
-        return confinement.run(
-                () -> queues.lock(client, name).take(options).map(lease -> new KvLock(confinement, name, lease)));
+        return confinement.run(() -> queues.lock(client, name)
+                .take(options)
+                .map(lease -> new KvLock(confinement, name, lease, finishBeforeClose)));
     }
 
     @Override

@@ -285,6 +285,14 @@ public class KvSharedDataTest {
     }
 
     @Test
+    void closing_a_connection_waits_for_a_release() {
+        try (KvConnection kv = KvClient.connect(KvClientOptions.of(NODE.address()))) {
+            kv.await(KvSharedData.create(kv).getLock("closed")).release();
+        }
+        assertThat(await(NODE.client().get("lock:closed")).found()).isFalse();
+    }
+
+    @Test
     void the_queues_outlive_the_verticle_that_used_them_first() {
         Vertx vertx = Vertx.vertx();
         try {
