@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Catches the signals that would end this process, until it is closed, and keeps them for {@link Job}. Thread-safe. */
 final class CaughtSignals implements AutoCloseable {
     /** SIGQUIT is missing because the JVM lets nobody catch it. It prints its threads then, and goes on. */
-    private static final List<String> NAMES =
-            List.of("HUP", "INT", "TERM", "USR1", "USR2", "ALRM", "ABRT", "VTALRM", "PROF", "XCPU", "IO", "PWR");
+    private static final List<String> NAMES = List.of(
+            "HUP", "INT", "TERM", "USR1", "USR2", "ALRM", "ABRT", "VTALRM", "PROF", "XCPU", "IO", "PWR", "SYS", "TRAP",
+            "STKFLT");
 
     private static final Set<String> TERMINATING = Set.of("HUP", "INT", "TERM");
     private static final int MOST_PENDING = 256;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LockSignalsTest {
     /** Notes each signal, and works until the file "stop" exists. Its own children may be ended by those signals. */
     private static final String WORKER = """
-            for s in HUP INT QUIT TERM USR1 USR2 ALRM; do trap "echo $s >> notes" $s; done
+            for s in HUP INT QUIT TERM USR1 USR2 ALRM SYS; do trap "echo $s >> notes" $s; done
             echo begun >> notes
             until [ -e stop ]; do sleep 0.05; done
             """;
@@ -122,7 +122,8 @@ class LockSignalsTest {
         "TERM, timeout, 143",
         "QUIT, group, 0",
         "USR1, group, 0",
-        "USR2, alone, 0"
+        "USR2, alone, 0",
+        "SYS, alone, 0"
     })
     void a_signal_reaches_the_job_once(String signal, String to, int exitStatus) throws Exception {
         start("sh", "worker");
