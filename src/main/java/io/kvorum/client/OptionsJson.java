@@ -27,7 +27,7 @@ final class OptionsJson {
     private static final String TOKEN_FILE = "tokenFile";
     private static final String TOKEN = "token";
 
-    private static final JsonShape SHAPE = new JsonShape(
+    private static final JsonShape SHAPE = JsonShape.ofRequest(
             "The client's options",
             "{\"endpoints\": [\"localhost:8080\"]}",
             Map.ofEntries(

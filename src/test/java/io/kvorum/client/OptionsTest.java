@@ -58,6 +58,12 @@ class OptionsTest {
                 .isEqualTo(KvClientOptions.of("h:1").waitQueue(7));
     }
 
+    @Test
+    void an_option_that_is_null_in_json_is_not_given() {
+        JsonObject json = KvClientOptions.of("h:1").toJson().putNull("token").putNull("timeoutMs");
+        assertThat(KvClientOptions.fromJson(json)).isEqualTo(KvClientOptions.of("h:1"));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
