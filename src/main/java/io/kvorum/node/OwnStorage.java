@@ -26,6 +26,7 @@ import io.kvorum.version.Dot;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
+import io.kvorum.version.ReservedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -277,7 +278,7 @@ final class OwnStorage implements RepairStorage {
         return ask(new StorageMessages.DropExpiredValues(untilMillis, from));
     }
 
-    /** Removes all reserved keys; completes when no crash can bring them back. */
+    /** Removes the reserved keys, but for plain writes; completes when no crash can bring them back. */
     Future<Void> discardReservedKeys() {
         Promise<Void> removed = Promise.promise();
         discardReservedKeys(null, removed);
@@ -286,8 +287,11 @@ final class OwnStorage implements RepairStorage {
 
     private void discardReservedKeys(String cursor, Promise<Void> removed) {
         page(new StorageMessages.NextReserved(key -> true, true, cursor))
-                .compose(page -> Future.all(
-                                page.records().stream().map(this::forget).toList())
+                .compose(page -> Future.all(page.records().stream()
+                                .filter(held -> !ReservedKeys.holdsPlainWrite(
+                                        held.record().versioned()))
+                                .map(this::forget)
+                                .toList())
                         .map(page))
                 .onComplete((page, failure) -> {
                     if (failure != null || page.cursor() == null) {

@@ -17,6 +17,11 @@ public final class ReservedKeys {
                 && state.last().isOver(wallMillis);
     }
 
+    /** Whether the key's last write is a plain one. A minority may have promised since, and then no other replica need know of it. */
+    public static boolean holdsPlainWrite(Versioned state) {
+        return state.last() != null && !state.last().isOfRound();
+    }
+
     /** The state without its value. The tombstone has the value's dot and timestamp, and wins over it in every merge. */
     public static Versioned withoutValue(Versioned state) {
         Sibling value = state.last();
@@ -49,7 +54,7 @@ public final class ReservedKeys {
     /** Until when the plain writes that a round found in this state could show themselves again; 0 when it found none. */
     public static long plainUntilMillis(Versioned found) {
         // A promise hides what a plain write replaced, and then the record says that it is needed for ever.
-        return found.last() == null || found.last().isOfRound() ? 0 : found.neededUntilMillis();
+        return holdsPlainWrite(found) ? found.neededUntilMillis() : 0;
     }
 
     /** The state of a key that had a plain write which could show itself until this time. */

@@ -92,7 +92,21 @@ final class ReservedPurgeMutants {
                             "false")
                     .caughtByTest(
                             SCHEDULES + "node_that_left_and_comes_back_with_its_files_brings_no_purged_key_back",
-                            "the node must stay away for minutes"));
+                            "the node must stay away for minutes"),
+            Mutant.of(
+                            "list-settles-before-key-ranges",
+                            "A new replica votes before it has its key ranges, so a node that has left removes keys too soon.")
+                    .in("replication/paxos/voters/ReservedKeyTransfer.java", "number == 1 || !lacksRanges", "true")
+                    .caughtByTest(
+                            "sim.MemberSchedulesTest#node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges",
+                            "a round must be half written when the node leaves"),
+            Mutant.of(
+                            "departed-node-removes-plain-write",
+                            "A node that has left removes a plain write because the key has a promise.")
+                    .in("node/OwnStorage.java", "!ReservedKeys.holdsPlainWrite(", "null != (")
+                    .caughtByTest(
+                            "sim.MemberSchedulesTest#node_that_left_keeps_the_only_copy_of_a_plain_write_that_a_round_has_reserved",
+                            "the node must hold the only copy"));
 
     private ReservedPurgeMutants() {}
 }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.VotingStatus;
+import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.Step;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.version.Attribute;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ConflictPolicy;
@@ -72,6 +75,47 @@ class MemberSchedulesTest {
         script.pass(6_000);
         assertThat(script.calls()).contains("/internal/ping").doesNotContain("/internal/voters");
         assertThat(script.node(1).disk().operations()).isEqualTo(operations);
+    }
+
+    @Test
+    void node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges() {
+        script = MemberScript.of(4);
+        String key = script.keyOf(4, 1, 2, 3);
+        script.drop(".>3 replicate");
+        assertThat(script.put(1, key, "plain")).isEqualTo("written");
+        // A round gets the promises of 1 and 3, and writes at 1 alone. So 2 holds the plain write without a promise.
+        script.pass(100);
+        HybridTimestamp round = script.now();
+        assertThat(script.takes(1, Step.reserve(script.list(1), key, round))).isTrue();
+        assertThat(script.takes(3, Step.reserve(script.list(1), key, round))).isTrue();
+        assertThat(script.takes(1, Step.write(script.list(1), written(key, "round", round))))
+                .isTrue();
+
+        script.drop(".* replicate|4>[12] transfer|4>1 reserved");
+        script.leave(2, 1);
+        script.pass(8_000);
+        script.drop(".* replicate|4>2 transfer|4>1 reserved|.>2 vote");
+        script.awaitVoters(2, 3, 4);
+
+        assertThat(script.read(4, key)).isIn("plain", "round");
+    }
+
+    @Test
+    void node_that_left_keeps_the_only_copy_of_a_plain_write_that_a_round_has_reserved() {
+        script = MemberScript.of(3);
+        script.drop(".* (replicate|transfer)");
+        assertThat(script.put(1, KEY, "plain", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE)))
+                .isEqualTo("written");
+        script.pass(100);
+        assertThat(script.takes(1, Step.reserve(script.list(1), KEY, script.now())))
+                .isTrue();
+
+        script.leave(2, 1);
+        script.until("1 knows that the list is settled", () -> script.lists(1).settled() == 2);
+        script.drop(".* replicate");
+        script.pass(15_000);
+
+        assertThat(script.read(2, KEY)).isEqualTo("plain");
     }
 
     @Test
@@ -394,7 +438,8 @@ class MemberSchedulesTest {
         assertThat(script.put(1, "plain", "v")).isEqualTo("written");
         script.drop(".* (transfer|replicate|fetch)");
         script.start(3);
-        script.until("the keys", () -> script.lists(3).settled() == 2);
+        script.until("the keys", () -> script.node(3).process().storage().keyCount() >= records.size());
+        script.pass(1_000);
         assertThat(script.node(3).process().storage().keyCount()).isEqualTo(records.size());
     }
 

@@ -80,8 +80,13 @@ final class ReservedKeyTransfer {
         stopped = true;
     }
 
-    /** Asks each source for what it offers and has not given yet, and takes the vote on what enough have given. */
-    void advance(StatusTally tally, Placement placement) {
+    /**
+     * Asks each source for what it offers and has not given yet, and takes the vote on what enough have given.
+     *
+     * @param lacksRanges whether the range transfer is under way. An elected list must not settle then: a node that has left would remove
+     *     its reserved keys, and the other sources may lack their plain writes
+     */
+    void advance(StatusTally tally, Placement placement, boolean lacksRanges) {
         KeyRanges lacking = tally.own().rights().lacks(number);
         for (Voter from : tally.sources(number)) {
             Source source = sources.computeIfAbsent(from.id(), first -> new Source());
@@ -94,7 +99,7 @@ final class ReservedKeyTransfer {
                 }
             }
         }
-        if (!counted) {
+        if (!counted && (number == 1 || !lacksRanges)) {
             counted = true;
             KeyRanges received = KeyRanges.inAtLeast(
                     tally.sourcesNeeded(number, placement.n()),

@@ -16,7 +16,7 @@ public interface VoterPorts {
     /** Completes when the state is on disk. */
     Future<Void> save(VoterState state);
 
-    /** Removes all reserved keys of this node; completes when no crash can bring them back. */
+    /** Removes the reserved keys of this node, but for plain writes; completes when no crash can bring them back. */
     Future<Void> discardReservedKeys();
 
     /** Merges records whatever this node has promised; completes when they are on disk. */

@@ -226,7 +226,7 @@ public final class VoterWatch {
         for (long number : tally.own().rights().lacking().keySet()) {
             transfers
                     .computeIfAbsent(number, first -> new ReservedKeyTransfer(number, file, ports, this::advance))
-                    .advance(tally, host.placement());
+                    .advance(tally, host.placement(), host.members().readGate().isClosed());
         }
     }
 
