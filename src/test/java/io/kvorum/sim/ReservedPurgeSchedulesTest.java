@@ -11,6 +11,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.sim.Script.Calls;
 import io.kvorum.sim.Script.Hold;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
@@ -112,6 +113,20 @@ class ReservedPurgeSchedulesTest {
                 .isZero();
         script.start(c);
         assertPurgedWithin(PURGED_MILLIS);
+    }
+
+    @Test
+    void expired_value_goes_although_its_round_had_to_exceed_a_promise_from_the_future() {
+        HybridTimestamp future = HybridTimestamp.ofMillis(a.clock().wallMillis() + 7_200_000);
+        Record promise = Record.of(Script.KEY, Versioned.empty().promising(future));
+        for (SimNode replica : List.of(a, b, c)) {
+            script.answer(replica, new StorageMessages.Receive(List.of(promise)));
+        }
+        assertThat(script.call(x, Asked.create("x").lasting(1_000)).isWritten()).isTrue();
+
+        script.pass(1_000 + PURGED_MILLIS);
+
+        assertThat(script.states()).allMatch(state -> state.values().isEmpty());
     }
 
     @Test

@@ -92,23 +92,27 @@ final class EndedRecords implements KeyTable.Observer {
             return Expiry.NEVER_MILLIS;
         }
         PackedReader in = record.content();
-        long until = siblingsNeededUntil(record, in);
+        long until = latestOfSiblings(record, in, Needed::until);
         return Math.max(until, Needed.untilOf(in.attributes(in.skipKeyAttributes())));
     }
 
-    /** When the value of a reserved key expires. */
+    /** When the value of a reserved key expires. Its timestamp does not count: that may exceed a promise of a clock that was wrong. */
     static long reservedValueExpires(Packed record) {
         if (!Packed.ends(record.facts()) || !Packed.hasValue(record.facts())) {
             return Expiry.NEVER_MILLIS;
         }
         PackedReader in = record.content();
-        long until = siblingsNeededUntil(record, in);
+        long until = latestOfSiblings(record, in, (expires, written) -> expires);
         int attributes = in.skipKeyAttributes();
         return Attributes.sayPromised(record.bytes(), in.at() - attributes, in.at()) ? until : Expiry.NEVER_MILLIS;
     }
 
+    private interface SiblingEnd {
+        long of(long expiresMillis, HybridTimestamp written);
+    }
+
     /** Reads from the key up to the key's attributes. */
-    private static long siblingsNeededUntil(Packed record, PackedReader in) {
+    private static long latestOfSiblings(Packed record, PackedReader in, SiblingEnd end) {
         in.skip();
         in.number();
         for (long numbers = 2 * in.number(); numbers > 0; numbers--) {
@@ -121,7 +125,7 @@ final class EndedRecords implements KeyTable.Observer {
             HybridTimestamp written = new HybridTimestamp(in.number());
             int attributes = in.skipValue();
             long expires = Attributes.expiresMillis(record.bytes(), in.at() - attributes, in.at());
-            until = Math.max(until, Needed.until(expires, written));
+            until = Math.max(until, end.of(expires, written));
         }
         return until;
     }
