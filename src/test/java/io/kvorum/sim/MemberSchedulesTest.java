@@ -94,6 +94,7 @@ class MemberSchedulesTest {
         script.drop(".* replicate|4>[12] transfer|4>1 reserved");
         script.leave(2, 1);
         script.pass(8_000);
+        assertThat(script.status(4).state()).isEqualTo(VotingStatus.CHANGING);
         script.drop(".* replicate|4>2 transfer|4>1 reserved|.>2 vote");
         script.awaitVoters(2, 3, 4);
 

@@ -26,6 +26,9 @@ final class ReservedKeyTransfer {
     private final Runnable whenGiven;
     private final Map<String, Source> sources = new TreeMap<>();
     private boolean counted;
+    /** Whether enough sources have given everything, and only the range transfer is waited for. */
+    private boolean awaitsRanges;
+
     private boolean stopped;
 
     /** How far one source has come. */
@@ -59,9 +62,9 @@ final class ReservedKeyTransfer {
                 && !state.rights().lacks(number).isEmpty();
     }
 
-    /** Whether pages are coming. */
+    /** Whether pages are coming, or the range transfer is all that is left. */
     boolean isFlowing() {
-        return sources.values().stream().anyMatch(source -> source.pulling && source.trouble == null);
+        return awaitsRanges || sources.values().stream().anyMatch(source -> source.pulling && source.trouble == null);
     }
 
     /** Why pages did not come. */
@@ -99,11 +102,15 @@ final class ReservedKeyTransfer {
                 }
             }
         }
-        if (!counted && (number == 1 || !lacksRanges)) {
-            counted = true;
-            KeyRanges received = KeyRanges.inAtLeast(
-                    tally.sourcesNeeded(number, placement.n()),
-                    sources.values().stream().map(source -> source.given).toList());
+        if (counted) {
+            return;
+        }
+        KeyRanges received = KeyRanges.inAtLeast(
+                tally.sourcesNeeded(number, placement.n()),
+                sources.values().stream().map(source -> source.given).toList());
+        counted = number == 1 || !lacksRanges;
+        awaitsRanges = !counted && lacking.minus(received).isEmpty();
+        if (counted) {
             file.change(state -> isNeededBy(state)
                             ? state.with(state.rights().received(number, received, placement))
                             : state)
