@@ -72,7 +72,7 @@ final class QuorumMutants {
                             "peers have their own, shorter time; the first seed to exceed all of it is 2241"),
             Mutant.of("write-deadline-ignored", "A write does not end at its deadline.")
                     .in(WRITE, DEADLINE, "")
-                    .caughtBySeed(35, Promise.REQUESTS_END),
+                    .caughtByTest("replication.WriteCoordinationTest", "a simulated disk seldom hangs for that long"),
             Mutant.of("expired-call-sent", "What waited past its deadline is sent to the peer all the same.")
                     .in(
                             "peer/Lane.java",

@@ -35,7 +35,7 @@ final class StorageMutants {
                             WRITER,
                             "        forceToDisk();\n        Durable.syncDirectory(disk);",
                             "        forceToDisk();")
-                    .caughtBySeed(31, Promise.STARTS_AGAIN),
+                    .caughtBySeed(27, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("snapshot-without-directory-fsync", "Segments go before the rename of the snapshot is durable.")
                     .in(
                             SNAPSHOT,
