@@ -34,7 +34,7 @@ public final class NodeOptions {
     /** The log's file grows by so much at a time, which one fsync in some hundred pays for. */
     private static final int LOG_SPACE_BYTES = 1 << 20;
 
-    /** Three lanes with two calls each, and some for pings, topologies and key ranges. */
+    /** The lanes of a peer with two calls each, and some for pings, topologies and key ranges. */
     private static final int CONNECTIONS_PER_PEER = 16;
 
     /** Each is taken for as long as its write waits for W replicas. */
@@ -46,6 +46,9 @@ public final class NodeOptions {
 
     /** With all gaps that there may be; a collector needs room to work, and so do requests. */
     private static final int RECORDS_PERCENT_OF_HEAP = 70;
+
+    /** Of a small heap, 30% do not hold the program's own objects, the slab that is being filled, and one batch of requests. */
+    private static final long LEAST_BYTES_BESIDE_RECORDS = 20 << 20;
 
     /** For what waits for the disk, beside all records that there may be. */
     private static final int QUEUE_PART_OF_HEAP = 16;
@@ -111,8 +114,10 @@ public final class NodeOptions {
                 salvage);
     }
 
-    private static MemorySettings memory(long heap) {
-        return new MemorySettings(heap / 100 * RECORDS_PERCENT_OF_HEAP, heap / QUEUE_PART_OF_HEAP, HeapRegions.bytes());
+    static MemorySettings memory(long heap) {
+        long records = Math.min(heap / 100 * RECORDS_PERCENT_OF_HEAP, heap - LEAST_BYTES_BESIDE_RECORDS);
+        return new MemorySettings(
+                Math.max(heap / QUEUE_PART_OF_HEAP, records), heap / QUEUE_PART_OF_HEAP, HeapRegions.bytes());
     }
 
     /** @param credentials null without TLS */
