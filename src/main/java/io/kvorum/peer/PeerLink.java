@@ -38,6 +38,8 @@ final class PeerLink {
     private final Lane<FetchCodec.Asked, Record> fetches;
     private final Lane<Step, Vote> steps;
     private final Lane<Step, Vote> largeSteps;
+    /** A look needs no disk, and must not wait behind steps that do. */
+    private final Lane<Step, Vote> looks;
 
     /**
      * @param soon runs a task when the loop has dealt with what has arrived by now
@@ -60,6 +62,7 @@ final class PeerLink {
         this.largeStores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.fetches = newLane(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
         this.steps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.looks = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
         this.largeSteps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
     }
 
@@ -95,7 +98,8 @@ final class PeerLink {
     }
 
     Future<Vote> vote(Step step, long deadlineNanos) {
-        Lane<Step, Vote> lane = VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
+        Lane<Step, Vote> lane =
+                step.isLook() ? looks : VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
         return ifAdmitted(() -> lane.submit(step, deadlineNanos));
     }
 
@@ -151,6 +155,7 @@ final class PeerLink {
         fetches.failWaiting(peer.down());
         steps.failWaiting(peer.down());
         largeSteps.failWaiting(peer.down());
+        looks.failWaiting(peer.down());
     }
 
     /** Whether the last call succeeded. While it did not, pings find out whether the peer is back. */
@@ -163,6 +168,11 @@ final class PeerLink {
     }
 
     int waiting() {
-        return stores.waiting() + largeStores.waiting() + fetches.waiting() + steps.waiting() + largeSteps.waiting();
+        return stores.waiting()
+                + largeStores.waiting()
+                + fetches.waiting()
+                + steps.waiting()
+                + largeSteps.waiting()
+                + looks.waiting();
     }
 }

@@ -288,7 +288,7 @@ public final class Versioned {
     }
 
     /** Whether this state's last write wins over that of the other. */
-    boolean isLaterThan(Versioned other) {
+    public boolean isLaterThan(Versioned other) {
         return last() != null && (other.last() == null || last().compareTo(other.last()) > 0);
     }
 

@@ -65,7 +65,10 @@ final class RoundMutants {
                             "end-not-written-down",
                             "A linearizable read tells that a value has ended, and does not write that down.")
                     .in(TALLY, " && !ended", "")
-                    .in(COORDINATION, "end(votes.merged(),", "end(votes.merged().shownAt(votes.nowMillis()),")
+                    .in(
+                            COORDINATION,
+                            "end(votes.merged(), votes);",
+                            "end(votes.merged().shownAt(votes.nowMillis()), votes);")
                     .caughtByTest(SCHEDULES, "the next read must ask only slower clocks"),
             Mutant.of(
                             "promise-keeps-hand-over-out",
@@ -83,6 +86,11 @@ final class RoundMutants {
                             "share(key, turn.sharers(), decided)",
                             "share(key, List.copyOf(waiting.get(key).all), decided)")
                     .caughtByTest(SHARED, "a write must complete between the round's last step and the read"),
+            Mutant.of(
+                            "read-takes-replaced-round",
+                            "A read takes the last round's result although it saw a later write.")
+                    .in(QUEUES, " && !seenOrNull.isLaterThan(decided.versioned())", "")
+                    .caughtByTest(SHARED, "another node must write the key while it is busy at its home"),
             Mutant.of(
                             "plain-write-replaced-by-weaker-one",
                             "A plain write shares the round of one that reaches fewer replicas.")

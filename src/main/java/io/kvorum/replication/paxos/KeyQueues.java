@@ -6,6 +6,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>A read takes the result of any round that began after the read came.
+ *   <li>A read that has looked at a majority also takes an earlier round's result, unless it saw a later write. Nothing later can have
+ *       been chosen before it came. So reads of a busy key need not wait for the disk.
  *   <li>Of plain writes that wait in a row, only the last one runs. The others count as written just before it and replaced at once.
  * </ul>
  *
@@ -50,7 +53,8 @@ public final class KeyQueues {
 
     private record Alone() implements Sharing {}
 
-    private record Read() implements Sharing {}
+    /** @param seen the join of what a majority held after the read came; null when it has not looked */
+    private record Read(Versioned seen) implements Sharing {}
 
     /** @param w only a write that reaches as many replicas may stand in for this one */
     private record PlainWrite(int w) implements Sharing {}
@@ -77,6 +81,9 @@ public final class KeyQueues {
         private final Set<Waiter> all = new LinkedHashSet<>();
         /** Those of them that read, so that a turn need not search a long queue of writes. */
         private final Set<Waiter> reads = new LinkedHashSet<>();
+
+        /** The result of the last round since the key became busy; null before. */
+        private ReadAnswer decided;
 
         void add(Waiter waiter) {
             all.add(waiter);
@@ -122,10 +129,22 @@ public final class KeyQueues {
 
     /** The same for a read, which another request's round may answer. */
     Future<ReadAnswer> read(String key, long deadlineNanos, Supplier<Future<ReadAnswer>> read) {
+        return read(key, deadlineNanos, null, read);
+    }
+
+    /** The same for a read that has seen this at a majority. */
+    Future<ReadAnswer> read(String key, long deadlineNanos, Versioned seen, Supplier<Future<ReadAnswer>> read) {
+        Waiters waiters = waiting.get(key);
+        if (waiters != null
+                && waiters.decided != null
+                && isReadable(waiters.decided)
+                && covers(waiters.decided, seen)) {
+            return Future.succeededFuture(waiters.decided);
+        }
         return inTurnOrShared(
                 key,
                 deadlineNanos,
-                new Read(),
+                new Read(seen),
                 decided -> read.get().onSuccess(decided::accept),
                 Future::succeededFuture);
     }
@@ -158,16 +177,31 @@ public final class KeyQueues {
     }
 
     private void share(String key, List<Waiter> sharers, ReadAnswer decided) {
-        // A write may bring a value that has expired already. Only a further round may tell a reader that it is gone.
-        boolean readable = sharers.isEmpty()
-                || decided.versioned().values().stream()
-                        .noneMatch(value -> value.isOver(ports.clock().wallMillis()));
         Waiters waiters = waiting.get(key);
-        for (Waiter sharer : sharers) {
+        waiters.decided = decided;
+        if (waiters.all.isEmpty()) {
+            return;
+        }
+        List<Waiter> answered = new ArrayList<>(sharers);
+        waiters.reads.stream()
+                .filter(read -> covers(decided, ((Read) read.sharing).seen()))
+                .forEach(answered::add);
+        boolean readable = isReadable(decided);
+        for (Waiter sharer : answered) {
             if ((readable || !(sharer.sharing instanceof Read)) && waiters.remove(sharer)) {
                 sharer.turn.complete(new Shared(decided));
             }
         }
+    }
+
+    /** The value may have expired. Only a further round may tell a reader that it is gone. */
+    private boolean isReadable(ReadAnswer decided) {
+        return decided.versioned().values().stream()
+                .noneMatch(value -> value.isOver(ports.clock().wallMillis()));
+    }
+
+    private static boolean covers(ReadAnswer decided, Versioned seenOrNull) {
+        return seenOrNull != null && !seenOrNull.isLaterThan(decided.versioned());
     }
 
     /** Gives another node the key's turn for so long at the most, unless somebody has it; says whether it did. */

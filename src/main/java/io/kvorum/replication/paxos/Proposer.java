@@ -23,6 +23,8 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,6 +45,8 @@ public final class Proposer implements Rounds {
     private final KeyQueues linearizableReads;
     /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
     private final KeyQueues reservedReads;
+    /** Reserved keys whose reads have just waited for each other. They are answered together, so their clients ask again together. */
+    private final Set<String> crowded = new HashSet<>();
 
     Proposer(RoundCoordination.Shared shared, Supplier<Ring> ring, LargeReads largeReads) {
         this.shared = shared;
@@ -207,12 +211,15 @@ public final class Proposer implements Rounds {
 
     @Override
     public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
+        if (reservedReads.isBusy(key) && crowded.add(key)) {
+            ports.scheduler().after(BUSY_MILLIS, () -> crowded.remove(key));
+        }
         return reservedReads.read(key, deadlineNanos, () -> readOnce(key, home(key), deadlineNanos));
     }
 
     @Override
     public boolean isBeingReadAsReserved(String key) {
-        return reservedReads.isBusy(key);
+        return reservedReads.isBusy(key) || crowded.contains(key);
     }
 
     /**
@@ -220,7 +227,12 @@ public final class Proposer implements Rounds {
      * then queues behind it.
      */
     private Future<ReadAnswer> readOnce(String key, String home, long deadlineNanos) {
-        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).look())
+        return withMemory(
+                        key,
+                        deadlineNanos,
+                        own -> isInRound(own)
+                                ? Future.<ReadAnswer>succeededFuture()
+                                : reading(key, deadlineNanos).look())
                 .compose(settled -> {
                     if (settled != null) {
                         return Future.succeededFuture(settled);
@@ -235,6 +247,11 @@ public final class Proposer implements Rounds {
                 });
     }
 
+    /** Whether this node has promised a round that has not written yet. A look would only find that out again. */
+    private static boolean isInRound(Versioned own) {
+        return own.promised().compareTo(own.maxTimestamp()) > 0;
+    }
+
     /** Reads linearizably for another node, which found the replicas unsettled. */
     public Future<ReadAnswer> readForwarded(String key, long deadlineNanos) {
         requirePossible();
@@ -243,12 +260,13 @@ public final class Proposer implements Rounds {
 
     /** Reads linearizably, in turn with the writes that this node coordinates. */
     private Future<ReadAnswer> readHere(String key, long deadlineNanos) {
-        return shared.queues()
-                .read(
-                        key,
-                        deadlineNanos,
-                        () -> withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos)
-                                .run(HybridTimestamp.ZERO, true)));
+        Supplier<Future<ReadAnswer>> inOwnTurn = () -> withMemory(
+                key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, true));
+        if (!shared.queues().isBusy(key)) {
+            return shared.queues().read(key, deadlineNanos, inOwnTurn);
+        }
+        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).peek())
+                .compose(seen -> shared.queues().read(key, deadlineNanos, seen, inOwnTurn));
     }
 
     /** Has a round write what stands, even if a majority agrees: the others may have promised more. */

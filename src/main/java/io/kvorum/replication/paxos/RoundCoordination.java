@@ -96,6 +96,15 @@ final class RoundCoordination {
         return start(() -> look(() -> answer.tryComplete(null)));
     }
 
+    /** Yields the join of what a majority holds, settled or not. No client may be told that. */
+    Future<Versioned> peek() {
+        return start(this::peekOnce).map(ReadAnswer::versioned);
+    }
+
+    private void peekOnce() {
+        ask(Step.look(electorate.list(), key), shared.majority(), this::peekOnce, votes -> end(votes.merged(), votes));
+    }
+
     /**
      * Yields the state that a majority holds in the end, with the proposal or without.
      *

@@ -93,6 +93,33 @@ class SharedRoundsTest {
         assertThat(late.result()).isEqualTo("late");
     }
 
+    private Future<String> readAfterSeeing(long roundMillis) {
+        HybridTimestamp round = HybridTimestamp.ofMillis(roundMillis);
+        Versioned seen = Versioned.empty().afterRound(round, new Sibling(new Dot("a", 1), round, Value.text("seen")));
+        return queues.read(KEY, time.nanosIn(1_000), seen, () -> round("own round"))
+                .map(SharedRoundsTest::text);
+    }
+
+    @Test
+    void read_that_saw_nothing_later_takes_the_round_under_way_or_the_last_one() {
+        put("slow", 2);
+        Future<String> during = readAfterSeeing(1);
+
+        end("first");
+
+        assertThat(during.result()).isEqualTo("first");
+        assertThat(readAfterSeeing(1).result()).isEqualTo("first");
+    }
+
+    @Test
+    void read_that_saw_a_later_write_takes_no_earlier_round() {
+        Future<String> during = readAfterSeeing(2);
+        end("first");
+        Future<String> afterwards = readAfterSeeing(2);
+
+        assertThat(List.of(during, afterwards)).noneMatch(Future::isComplete);
+    }
+
     @Test
     void plain_write_is_not_replaced_across_a_condition_or_by_a_write_to_fewer_replicas() {
         put("before", 2);
