@@ -183,7 +183,8 @@ class CliJarIT {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> node.requests().size() >= 2);
-            process.destroy();
+            // Process.destroy would close the input too, and the import would send its last batch.
+            process.toHandle().destroy();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(process.exitValue()).isNotZero();
