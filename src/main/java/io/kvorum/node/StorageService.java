@@ -10,7 +10,6 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.replication.repair.OldRecords;
 import io.kvorum.replication.repair.ReservedRecords;
 import io.kvorum.storage.Appended;
