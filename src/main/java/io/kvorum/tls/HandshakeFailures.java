@@ -9,9 +9,9 @@ import javax.net.ssl.SSLException;
 /** Reads the failure of a handshake, whose reason the TLS engines bury among its causes. */
 public final class HandshakeFailures {
     private static final int MOST_CAUSES = 16;
-    /** The alerts that end a handshake for a certificate, in the words of the JDK and of BoringSSL. */
+    /** The alerts that end a handshake for a certificate, in the words of JDK 17, JDK 25 and BoringSSL. */
     private static final Pattern CERTIFICATE_ALERT =
-            Pattern.compile("(?i)(Received fatal alert: |_ALERT_)(\\w*certificate|unknown_ca)");
+            Pattern.compile("(?i)(Received fatal alert: |fatal; Alert: |_ALERT_)(\\w*certificate|unknown_ca)");
 
     /** What BoringSSL and the JDK say of a record that is too short to be encrypted. */
     private static final Pattern UNENCRYPTED =
