@@ -94,8 +94,11 @@ class SimulationTest {
     }
 
     private static String[] mustHappen() {
-        return Stream.concat(Arrays.stream(Fault.Kind.values()).map(kind -> "fault " + kind), RARE_PATHS.stream())
-                .toArray(String[]::new);
+        // Only ClockSimulationTest draws clocks that are hours off.
+        Stream<String> faults = Arrays.stream(Fault.Kind.values())
+                .filter(kind -> kind != Fault.Kind.CLOCK_HOURS_OFF)
+                .map(kind -> "fault " + kind);
+        return Stream.concat(faults, RARE_PATHS.stream()).toArray(String[]::new);
     }
 
     private static void explain(SeedRun.Failure failure) {
