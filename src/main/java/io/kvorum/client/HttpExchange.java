@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,7 +30,8 @@ import java.util.function.Function;
  */
 final class HttpExchange<T> {
     private final HttpTransport transport;
-    private final HttpCall<T> call;
+    private final LazyCall<T> call;
+    private final Scheduler timers;
     private final Duration explicitTimeout;
     private final Promise<T> promise = Promise.promise();
 
@@ -48,9 +50,13 @@ final class HttpExchange<T> {
     /** What it asks of its key; null unless its attempts go through outboxes. */
     private KvRequest ofKey;
 
+    private boolean fitsBatch;
+    /** Null until the call has been sent as a request of its own. */
+    private HttpCall<T> made;
+
     private boolean done;
-    private long deadlineTimer = -1;
-    private long attemptTimer = -1;
+    private Scheduler.Cancellable deadlineTimer = () -> {};
+    private Scheduler.Cancellable attemptTimer = () -> {};
     private Endpoint endpoint;
     private long attemptNanos;
     /** Abandons the request of the current attempt. Set once that has a connection, as the mark that it may have been sent. */
@@ -68,13 +74,15 @@ final class HttpExchange<T> {
 
     HttpExchange(
             HttpTransport transport,
-            HttpCall<T> call,
+            LazyCall<T> call,
+            Scheduler timers,
             Duration explicitTimeout,
             Duration patience,
             Long waitMillis,
             List<Endpoint> endpoints) {
         this.transport = transport;
         this.call = call;
+        this.timers = timers;
         this.explicitTimeout = explicitTimeout;
         this.timeoutMillis = patience.toMillis() + (waitMillis == null ? 0 : waitMillis);
         this.waitEndsNanos = waitMillis == null ? null : HttpTransport.nanoTime() + waitMillis * 1_000_000;
@@ -88,13 +96,14 @@ final class HttpExchange<T> {
     }
 
     /** To be called on the context of the outboxes. */
-    void startInOutboxes(KvRequest request) {
+    void startInOutboxes(KvRequest request, boolean fits) {
+        fitsBatch = fits;
         ofKey = request;
         start();
     }
 
     void start() {
-        deadlineTimer = transport.vertx().setTimer(timeoutMillis, id -> deadlinePassed());
+        deadlineTimer = timers.after(timeoutMillis, this::deadlinePassed);
         if (!transport.endpoints().isInTrouble(left.peek())) {
             transport.askRested();
         }
@@ -156,7 +165,7 @@ final class HttpExchange<T> {
         } else {
             Queued queued = new Queued();
             queued.limitWait();
-            transport.outbox(endpoint).add(queued);
+            transport.outboxes().add(endpoint, queued);
         }
     }
 
@@ -173,7 +182,7 @@ final class HttpExchange<T> {
                 .compose(request -> connected(current, share, request));
         try {
             RequestOptions options = requestOptions(share).setConnectTimeout(connectMillis);
-            return (call.isHot() ? byCoreClient(connect, options) : byWebClient(connect, options))
+            return (request().isHot() ? byCoreClient(connect, options) : byWebClient(connect, options))
                     .onComplete(
                             answer -> ifCurrent(current, () -> answered(answer)),
                             failure -> ifCurrent(current, () -> failed(failure)));
@@ -184,11 +193,19 @@ final class HttpExchange<T> {
         }
     }
 
+    private HttpCall<T> request() {
+        if (made == null) {
+            made = call.maker().get();
+        }
+        return made;
+    }
+
     private RequestOptions requestOptions(long share) {
-        String uri =
-                (waitEndsNanos == null ? call : call.waiting(remainingWaitMillis())).uri(endpoint, nodeDeadline(share));
-        RequestOptions options = transport.requestOptions(endpoint, call.method(), uri, requestId);
-        call.headers().forEach(options::putHeader);
+        HttpCall<T> request = request();
+        String uri = (waitEndsNanos == null ? request : request.waiting(remainingWaitMillis()))
+                .uri(endpoint, nodeDeadline(share));
+        RequestOptions options = transport.requestOptions(endpoint, request.method(), uri, requestId);
+        request.headers().forEach(options::putHeader);
         return options;
     }
 
@@ -214,7 +231,7 @@ final class HttpExchange<T> {
 
     private void markSent(long share, Runnable abandon) {
         sent = abandon;
-        cancelAttemptTimer();
+        attemptTimer.cancel();
         if (!call.write()) {
             limitAttempt(share + remainingWaitMillis(), "no answer");
         }
@@ -224,16 +241,15 @@ final class HttpExchange<T> {
     private void limitAttempt(long millis, String missing) {
         int number = attempt;
         if (!left.isEmpty()) {
-            attemptTimer = transport.vertx().setTimer(millis, id -> {
-                attemptTimer = -1;
-                ifCurrent(number, () -> failed(new IOException(missing + " within " + millis + " ms")));
-            });
+            attemptTimer = timers.after(
+                    millis,
+                    () -> ifCurrent(number, () -> failed(new IOException(missing + " within " + millis + " ms"))));
         }
     }
 
     private Future<HttpCall.Answer> byCoreClient(
             Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
-        Buffer body = call.body();
+        Buffer body = request().body();
         return connect.apply(options).compose(request -> (body == null ? request.send() : request.send(body))
                 .compose(response -> transport.wholeAnswer(response, requestId)));
     }
@@ -241,13 +257,13 @@ final class HttpExchange<T> {
     private Future<HttpCall.Answer> byWebClient(
             Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
         return transport
-                .byWebClient(connect, options, call.body())
+                .byWebClient(connect, options, request().body())
                 .map(response ->
                         HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId));
     }
 
     private void answered(HttpCall.Answer answer) {
-        cancelAttemptTimer();
+        attemptTimer.cancel();
         transport.endpoints().answered(endpoint);
         if (answer.status() == FailureCode.UNAUTHENTICATED.status()) {
             transport.authorization().refused();
@@ -282,7 +298,7 @@ final class HttpExchange<T> {
 
     /** Nothing was sent. */
     private void unreachable(Throwable failure) {
-        cancelAttemptTimer();
+        attemptTimer.cancel();
         transport.endpoints().failed(endpoint, attemptNanos);
         if (Handshakes.failed(failure)) {
             handshake = failure;
@@ -295,7 +311,7 @@ final class HttpExchange<T> {
 
     /** The request was sent and no usable answer came. */
     private void unanswered(Throwable failure) {
-        cancelAttemptTimer();
+        attemptTimer.cancel();
         if (Handshakes.refusedOurCertificate(failure)) {
             unreachable(failure);
             return;
@@ -312,7 +328,6 @@ final class HttpExchange<T> {
     }
 
     private void deadlinePassed() {
-        deadlineTimer = -1;
         String limit = "no answer within " + timeoutMillis + " ms";
         if (attempt == 0) {
             transport.authorization().forget(renewal);
@@ -374,17 +389,8 @@ final class HttpExchange<T> {
 
     private void finish() {
         done = true;
-        cancelAttemptTimer();
-        if (deadlineTimer >= 0) {
-            transport.vertx().cancelTimer(deadlineTimer);
-        }
-    }
-
-    private void cancelAttemptTimer() {
-        if (attemptTimer >= 0) {
-            transport.vertx().cancelTimer(attemptTimer);
-            attemptTimer = -1;
-        }
+        attemptTimer.cancel();
+        deadlineTimer.cancel();
     }
 
     /** The current attempt, as an outbox sees it. */
@@ -400,6 +406,11 @@ final class HttpExchange<T> {
         @Override
         public KvRequest request() {
             return ofKey;
+        }
+
+        @Override
+        public boolean fitsBatch() {
+            return fitsBatch;
         }
 
         @Override
@@ -432,7 +443,7 @@ final class HttpExchange<T> {
         public void returned() {
             ifCurrent(number, () -> {
                 sent = null;
-                cancelAttemptTimer();
+                attemptTimer.cancel();
                 limitWait();
             });
         }

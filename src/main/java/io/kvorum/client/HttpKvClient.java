@@ -24,7 +24,7 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     Future<GetResult> read(KvRequest request) {
-        return transport.sendOfKey(HttpRequests.of(request, answer -> readAnswer(request, answer)), request);
+        return transport.sendOfKey(request, answer -> readAnswer(request, answer));
     }
 
     @Override
@@ -60,7 +60,7 @@ final class HttpKvClient extends AbstractKvClient {
     <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser) {
         Function<HttpCall.Answer, T> reader = answer ->
                 parser.apply(answer.about(request.key(), answer.tagged(), true), Documents.spelt(answer.body()));
-        return transport.sendOfKey(HttpRequests.of(request, reader), request);
+        return transport.sendOfKey(request, reader);
     }
 
     @Override

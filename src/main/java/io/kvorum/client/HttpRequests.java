@@ -28,7 +28,7 @@ final class HttpRequests {
      */
     static <T> HttpCall<T> of(KvRequest request, Function<HttpCall.Answer, T> reader) {
         Operation operation = request.operation();
-        Function<HttpCall.Answer, T> parser = request.findsValue() ? reader : HttpCall.ok(operation.isWrite(), reader);
+        Function<HttpCall.Answer, T> parser = parser(request, reader);
         Map<RequestField<?>, Object> options = request.written();
         Value value = request.value();
         JsonObject envelope = needsEnvelope(value, options) ? new JsonObject() : null;
@@ -59,6 +59,16 @@ final class HttpRequests {
         }
         HttpMethod method = HttpMethod.valueOf(operation.name());
         return HttpCall.ofKey(method, "/kv/", request.key(), query, headers, body, parser);
+    }
+
+    /** As {@link #of}, for a request that {@linkplain BatchItems#fits fits into a batch}. Only its key is checked now. */
+    static <T> LazyCall<T> lazily(KvRequest request, Function<HttpCall.Answer, T> reader) {
+        Keys.check(request.key());
+        return new LazyCall<>(request.operation().isWrite(), parser(request, reader), () -> of(request, reader));
+    }
+
+    private static <T> Function<HttpCall.Answer, T> parser(KvRequest request, Function<HttpCall.Answer, T> reader) {
+        return request.findsValue() ? reader : HttpCall.ok(request.operation().isWrite(), reader);
     }
 
     /**

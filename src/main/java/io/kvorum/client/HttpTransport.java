@@ -1,7 +1,9 @@
 package io.kvorum.client;
 
 import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.runtime.WebRequests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -23,10 +25,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -69,7 +69,9 @@ final class HttpTransport {
     private final Context batchContext;
 
     /** Used on {@link #batchContext}. */
-    private final Map<Endpoint, Outbox> outboxes = new HashMap<>();
+    private final Outboxes outboxes;
+    /** For requests that run on the context of their caller. */
+    private final Scheduler timers = new ContextTimers();
 
     /** Connections on which a node has taken the client's certificate. */
     private final Set<HttpConnection> admitted =
@@ -93,6 +95,8 @@ final class HttpTransport {
                 ? new KeyRouting(all, endpoint -> ask(endpoint, KeyRouting.RANGES), HttpTransport::nanoTime)
                 : null;
         this.batchContext = options.batching() ? ((VertxInternal) vertx).createEventLoopContext() : null;
+        this.outboxes =
+                batchContext == null ? null : new Outboxes(this, new VertxScheduler(vertx, batchContext, CLOCK));
     }
 
     private HttpClient client(HttpClientOptions settings, int connections) {
@@ -135,29 +139,34 @@ final class HttpTransport {
     }
 
     private <T> Future<T> send(HttpCall<T> call, Duration timeout, Duration patience, Long waitMillis) {
-        return start(new HttpExchange<>(this, call, timeout, patience, waitMillis, endpoints.inOrder()));
+        return start(new HttpExchange<>(
+                this, LazyCall.of(call), timers, timeout, patience, waitMillis, endpoints.inOrder()));
     }
 
     /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
-    <T> Future<T> sendOfKey(HttpCall<T> call, KvRequest request) {
+    <T> Future<T> sendOfKey(KvRequest request, Function<HttpCall.Answer, T> reader) {
+        boolean fitsBatch = batchContext != null && BatchItems.fits(request);
+        LazyCall<T> call =
+                fitsBatch ? HttpRequests.lazily(request, reader) : LazyCall.of(HttpRequests.of(request, reader));
         Duration timeout = request.timeout();
         Duration patience = timeout != null ? timeout : options.timeout();
         List<Endpoint> order =
                 routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
-        HttpExchange<T> exchange = new HttpExchange<>(this, call, timeout, patience, null, order);
         if (batchContext == null) {
-            return start(exchange);
+            return start(new HttpExchange<>(this, call, timers, timeout, patience, null, order));
         }
+        HttpExchange<T> exchange = new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, order);
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
         exchange.result().onComplete(result -> caller.runOnContext(back -> told.handle(result)));
-        batchContext.runOnContext(v -> exchange.startInOutboxes(request));
+        batchContext.runOnContext(v -> exchange.startInOutboxes(request, fitsBatch));
         return told.future();
     }
 
     /** Sends a request to this endpoint and to no other. */
     <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
-        return start(new HttpExchange<>(this, call, null, options.timeout(), null, List.of(endpoint)));
+        return start(
+                new HttpExchange<>(this, LazyCall.of(call), timers, null, options.timeout(), null, List.of(endpoint)));
     }
 
     private <T> Future<T> start(HttpExchange<T> exchange) {
@@ -170,8 +179,12 @@ final class HttpTransport {
         return exchange.result();
     }
 
-    Outbox outbox(Endpoint endpoint) {
-        return outboxes.computeIfAbsent(endpoint, first -> new Outbox(this, batchContext, endpoint));
+    Outboxes outboxes() {
+        return outboxes;
+    }
+
+    boolean routesKeys() {
+        return routing != null;
     }
 
     static String newRequestId() {
@@ -226,6 +239,15 @@ final class HttpTransport {
      * @return fails when no connection comes, or no answer, within so many milliseconds each
      */
     Future<Void> hear(Endpoint endpoint, long millis) {
+        return hear(connector, endpoint, millis);
+    }
+
+    /** As {@link #hear}, on a connection that no other request waits for. */
+    Future<Void> hearApart(Endpoint endpoint, long millis) {
+        return hear(longConnector, endpoint, millis);
+    }
+
+    private Future<Void> hear(Connector pool, Endpoint endpoint, long millis) {
         RequestOptions question = new RequestOptions()
                 .setHost(endpoint.host())
                 .setPort(endpoint.port())
@@ -234,8 +256,7 @@ final class HttpTransport {
                 .setConnectTimeout(millis);
         Promise<HttpClientRequest> connected = Promise.promise();
         Future<?> answer = Future.succeededFuture()
-                .compose(
-                        now -> byWebClient(options -> connector.request(options).andThen(connected), question, null));
+                .compose(now -> byWebClient(options -> pool.request(options).andThen(connected), question, null));
         // A client that was closed meanwhile throws, or does not even try to connect.
         answer.onFailure(connected::tryFail);
         return connected.future().compose(request -> answered(request, answer, millis));
@@ -332,6 +353,20 @@ final class HttpTransport {
 
     Future<Void> close() {
         return Future.join(http.close(), longHttp.close()).mapEmpty();
+    }
+
+    /** Timers of Vert.x, which run on the context that sets them. */
+    private final class ContextTimers implements Scheduler {
+        @Override
+        public void soon(Runnable task) {
+            vertx.runOnContext(now -> task.run());
+        }
+
+        @Override
+        public Cancellable after(long delayMillis, Runnable task) {
+            long timer = vertx.setTimer(delayMillis, id -> task.run());
+            return () -> vertx.cancelTimer(timer);
+        }
     }
 
     /** Monotonic nanoseconds, for deadlines and backoff. */

@@ -1,12 +1,14 @@
 package io.kvorum.client;
 
-import io.vertx.core.Context;
+import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +19,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>A call that finds no request under way leaves at once, as a request of its own.
- *   <li>While the endpoint is busy, calls gather until one of its requests ends, or for a millisecond. They wait longer only when
- *       all connections are in use.
+ *   <li>While two calls or more are under way, further ones gather until these have ended, a batch is full, or 10 ms have passed.
+ *       They wait longer only when all connections are in use. See also {@link Outboxes}.
  *   <li>Calls leave in the order in which they came. A batch has each key once, because a node runs the items of one key one after
  *       the other, and each would wait for the disk.
  *   <li>Batches go only to an endpoint that has shown that it answers items in any order. Else a slow item would hold up the rest.
@@ -30,30 +32,43 @@ final class Outbox {
     /** Far below what nodes and proxies take by default. */
     private static final int MOST_BYTES = 64 * 1024;
 
-    /** With so many requests under way, further calls gather. */
+    /** With so many calls under way, further ones gather. A request costs as much as some dozen of its calls. */
     private static final int BUSY = 2;
 
-    private static final long LINGER_MILLIS = 1;
+    /** After this time the requests under way count as slow, and nobody waits for them any more. */
+    private static final long LINGER_MILLIS = 10;
 
     /** How long an endpoint that takes no batches is not asked again. It may be upgraded meanwhile. */
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HttpTransport transport;
-    private final Context context;
+    private final Outboxes all;
+    private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
 
     /** Requests, of one call or many. */
-    private int underWay;
+    private final Set<List<Call>> underWay = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Those of them that do not count as slow. */
+    private final Set<List<Call>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Null unless keys are routed. Otherwise the client stays with its first endpoint, as released builds do. */
+    private final SilenceCheck silence;
+
+    private int awaitedCalls;
 
     private boolean flushesSoon;
-    private long lingerTimer = -1;
+    /** Null while no call lingers. */
+    private Scheduler.Cancellable linger;
+
     private boolean takesBatches;
     private long nextProbeNanos = HttpTransport.nanoTime();
 
     /** One attempt of one call. It ignores what it is told once it is no longer wanted. */
     interface Call {
         KvRequest request();
+
+        /** See {@link BatchItems#fits}. */
+        boolean fitsBatch();
 
         /** False once the call has ended or gone on to another endpoint. It must not be sent then. */
         boolean isWanted();
@@ -82,10 +97,18 @@ final class Outbox {
         void failed(Throwable failure);
     }
 
-    Outbox(HttpTransport transport, Context context, Endpoint endpoint) {
+    Outbox(HttpTransport transport, Outboxes all, Endpoint endpoint) {
         this.transport = transport;
-        this.context = context;
+        this.all = all;
+        this.scheduler = all.scheduler();
         this.endpoint = endpoint;
+        this.silence = transport.routesKeys()
+                ? new SilenceCheck(
+                        scheduler,
+                        HttpTransport::nanoTime,
+                        millis -> transport.hearApart(endpoint, millis),
+                        this::leave)
+                : null;
     }
 
     void add(Call call) {
@@ -94,12 +117,27 @@ final class Outbox {
             return;
         }
         waiting.add(call);
-        if (underWay == 0 && waiting.size() == 1) {
+        if (underWay.isEmpty() && waiting.size() == 1 && !all.isGathering()) {
             flush();
-        } else if (underWay < BUSY || !takesBatches || waiting.size() >= MOST_CALLS) {
+        } else if (mayLeave()) {
             flushSoon();
-        } else if (lingerTimer < 0) {
-            lingerTimer = transport.vertx().setTimer(LINGER_MILLIS, id -> flush());
+        } else {
+            linger();
+        }
+    }
+
+    private boolean mayLeave() {
+        return !takesBatches || waiting.size() >= MOST_CALLS || (awaitedCalls < BUSY && !all.isGathering());
+    }
+
+    private void linger() {
+        if (linger == null) {
+            linger = scheduler.after(LINGER_MILLIS, () -> {
+                linger = null;
+                awaited.clear();
+                awaitedCalls = 0;
+                flush();
+            });
         }
     }
 
@@ -115,37 +153,74 @@ final class Outbox {
     private void flushSoon() {
         if (!flushesSoon) {
             flushesSoon = true;
-            context.runOnContext(soon -> {
+            scheduler.soon(() -> {
                 flushesSoon = false;
                 flush();
             });
         }
     }
 
-    private void flush() {
-        if (lingerTimer >= 0) {
-            transport.vertx().cancelTimer(lingerTimer);
-            lingerTimer = -1;
+    /** Sends what may leave now. */
+    void flush() {
+        if (first() == null) {
+            return;
         }
-        while (first() != null && underWay < transport.options().connections()) {
-            underWay++;
-            sendNext().onComplete(ended -> {
-                underWay--;
-                if (!waiting.isEmpty()) {
-                    flushSoon();
-                }
-            });
+        if (!mayLeave()) {
+            linger();
+            return;
+        }
+        if (linger != null) {
+            linger.cancel();
+            linger = null;
+        }
+        // Of calls that cannot share a batch, none has to wait for the one before.
+        int due = waiting.size() < MOST_CALLS ? waiting.size() : 0;
+        while (first() != null && underWay.size() < transport.options().connections() && (due > 0 || mayLeave())) {
+            due -= sendNext();
+        }
+        if (first() != null && !mayLeave()) {
+            linger();
         }
     }
 
-    /** The result completes when the request has ended. */
-    private Future<?> sendNext() {
-        boolean hasCompany = waiting.size() > 1 || underWay > BUSY;
-        if (!takesBatches && hasCompany && HttpTransport.nanoTime() - nextProbeNanos >= 0) {
-            return probe();
+    /** Yields how many calls have left. */
+    private int sendNext() {
+        boolean hasCompany = waiting.size() > 1 || underWay.size() >= BUSY;
+        boolean probes = !takesBatches && hasCompany && HttpTransport.nanoTime() - nextProbeNanos >= 0;
+        List<Call> calls = probes ? new ArrayList<>() : takeNext();
+        underWay.add(calls);
+        awaited.add(calls);
+        awaitedCalls += calls.size();
+        Future<?> request = probes ? probe() : calls.size() == 1 ? calls.get(0).sendAlone() : send(calls);
+        if (silence != null) {
+            silence.watch(request);
         }
-        List<Call> calls = takeNext();
-        return calls.size() == 1 ? calls.get(0).sendAlone() : send(calls);
+        request.onComplete(any -> ended(calls));
+        return calls.size();
+    }
+
+    private void ended(List<Call> calls) {
+        underWay.remove(calls);
+        if (awaited.remove(calls)) {
+            awaitedCalls -= calls.size();
+        }
+        if (calls.size() > 1) {
+            all.batchEnded(calls.size());
+        }
+        if (!waiting.isEmpty()) {
+            flushSoon();
+        }
+    }
+
+    /** The endpoint is silent. All calls go on to the next one, but for writes that were sent: the endpoint may still apply these. */
+    private void leave(Throwable silent) {
+        transport.endpoints().failed(endpoint, HttpTransport.nanoTime());
+        List<Call> free = new ArrayList<>(waiting);
+        waiting.clear();
+        underWay.forEach(calls -> calls.stream()
+                .filter(call -> !call.request().operation().isWrite())
+                .forEach(free::add));
+        free.forEach(call -> call.failed(silent));
     }
 
     /** The calls of the next request: at least one. */
@@ -153,14 +228,14 @@ final class Outbox {
         List<Call> calls = new ArrayList<>();
         calls.add(waiting.remove());
         KvRequest leader = calls.get(0).request();
-        if (!takesBatches || first() == null || !BatchItems.fits(leader)) {
+        if (!takesBatches || first() == null || !calls.get(0).fitsBatch()) {
             return calls;
         }
         Set<String> keys = new HashSet<>(List.of(leader.key()));
         int bytes = BatchItems.size(leader);
         while (calls.size() < MOST_CALLS && first() != null) {
             KvRequest next = first().request();
-            if (!BatchItems.fits(next) || bytes + BatchItems.size(next) > MOST_BYTES || !keys.add(next.key())) {
+            if (!first().fitsBatch() || bytes + BatchItems.size(next) > MOST_BYTES || !keys.add(next.key())) {
                 break;
             }
             bytes += BatchItems.size(next);

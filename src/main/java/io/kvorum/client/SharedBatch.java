@@ -75,7 +75,7 @@ final class SharedBatch {
                 .onFailure(unsent -> calls.forEach(call -> call.failed(unsent)))
                 .compose(this::sendOn)
                 .transform(ended -> {
-                    if (end != End.REFUSED) {
+                    if (end != End.REFUSED && awaited > 0) {
                         failRest(
                                 ended.failed()
                                         ? ended.cause()
