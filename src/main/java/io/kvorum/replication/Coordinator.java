@@ -57,7 +57,10 @@ public final class Coordinator {
         this.layout = layout;
         this.hints = hints;
         this.reads = new ReadCoordination.Shared(
-                new ReadRepair(settings, ports), new ReplicaPace(settings.peerTimeoutMillis()), largeReads);
+                new ReadRepair(settings, ports),
+                new ReplicaPace(settings.peerTimeoutMillis()),
+                largeReads,
+                new DeferredFetches(ports.scheduler()));
         this.lists = new ListCoordination.Shared(
                 new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
         this.rounds = rounds;
@@ -397,6 +400,7 @@ public final class Coordinator {
                 (!ports.replicas().admits(node) ? down : pace.isSlow(node) ? slow : order).add(node);
             }
         }
+        reads.deferred().prefer(order, nodes.contains(settings.self()) ? 1 : 0);
         order.addAll(slow);
         order.addAll(down);
         return order;

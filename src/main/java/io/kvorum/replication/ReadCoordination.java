@@ -42,6 +42,9 @@ final class ReadCoordination {
     private int outstanding;
     private boolean decided;
     private boolean repaired;
+    /** Whether many other reads were under way when the first replicas were asked. */
+    private boolean crowded;
+
     private BlockingRepair blocking;
     /** Null but for a monotonic read. */
     private ReplicaObserver observer;
@@ -57,7 +60,7 @@ final class ReadCoordination {
     private LargeReads.Turn turn;
 
     /** What all reads of one coordinator have in common. */
-    record Shared(ReadRepair repair, ReplicaPace pace, LargeReads largeReads) {}
+    record Shared(ReadRepair repair, ReplicaPace pace, LargeReads largeReads, DeferredFetches deferred) {}
 
     ReadCoordination(
             ReadRequest request,
@@ -86,6 +89,8 @@ final class ReadCoordination {
     }
 
     Future<ReadAnswer> start() {
+        shared.deferred().readBegan();
+        answer.future().onComplete(ended -> shared.deferred().readEnded());
         if (order.get(0).equals(settings.self())) {
             look(Record.SMALL_BYTES);
         } else {
@@ -132,6 +137,7 @@ final class ReadCoordination {
         if (decided) {
             return;
         }
+        crowded = shared.deferred().isBusy();
         // Moves are rare and short, so all replicas are asked then rather than the fewest that meet both quorums.
         int first = quorum.isJoint() ? order.size() : required;
         for (int i = 0; i < first && !decided; i++) {
@@ -182,6 +188,15 @@ final class ReadCoordination {
             guarded(() -> answered(node, own.record()));
             return;
         }
+        if (crowded && answer.future().succeeded() && observer == null && taken == 0) {
+            shared.deferred().add(node, () -> guarded(() -> fetch(node)));
+        } else {
+            shared.deferred().send(node);
+            fetch(node);
+        }
+    }
+
+    private void fetch(String node) {
         // A peer's call gets its own time, not the client's: an impatient client says nothing about the peer's health.
         long since = ports.clock().nanoTime();
         long until = since + TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis());

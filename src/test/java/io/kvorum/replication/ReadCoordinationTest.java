@@ -44,6 +44,36 @@ class ReadCoordinationTest {
         assertThat(node.events.all()).containsExactly("READ MET");
     }
 
+    /** Answers a read that began while many others waited. */
+    private void answerReadAmongMany() {
+        node.replicas.lookShows(known);
+        for (int i = 1; i < DeferredFetches.BUSY_READS; i++) {
+            node.read();
+        }
+        node.replicas.answerAtOnce("node2", recent);
+        assertThat(node.read().succeeded()).isTrue();
+        assertThat(node.replicas.fetchedFrom()).containsOnly("node2");
+    }
+
+    @Test
+    void a_busy_coordinator_asks_the_remaining_replica_together_with_the_next_read() {
+        answerReadAmongMany();
+
+        node.read();
+
+        assertThat(node.replicas.fetchedFrom()).endsWith("node2", "node3", "node3");
+    }
+
+    @Test
+    void the_remaining_replica_is_repaired_although_no_read_follows() {
+        answerReadAmongMany();
+        node.replicas.answerAtOnce("node3", old);
+
+        node.time.advance(DeferredFetches.LONGEST_MILLIS);
+
+        assertThat(node.replicas.storedAt()).containsExactly("node3");
+    }
+
     @Test
     void what_a_look_showed_is_this_node_s_answer() {
         node.replicas.lookShows(known);

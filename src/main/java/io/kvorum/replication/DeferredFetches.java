@@ -1,0 +1,74 @@
+package io.kvorum.replication;
+
+import io.kvorum.port.Scheduler;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lets the fetches that only serve read repair wait for the next call to their replica, while the coordinator is busy. A call costs as much
+ * as dozens of its fetches. New reads ask that replica first for which most fetches wait, so one call serves both. Used on one loop.
+ */
+final class DeferredFetches {
+    /** With fewer reads under way, the next call may be far off. */
+    static final int BUSY_READS = 4;
+
+    static final long LONGEST_MILLIS = 10;
+
+    private final Scheduler scheduler;
+    private final Map<String, List<Runnable>> waiting = new LinkedHashMap<>();
+    private int reads;
+    private boolean timerIsSet;
+
+    DeferredFetches(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /** Counts a read until {@link #readEnded}. */
+    void readBegan() {
+        reads++;
+    }
+
+    void readEnded() {
+        reads--;
+    }
+
+    boolean isBusy() {
+        return reads >= BUSY_READS;
+    }
+
+    void add(String node, Runnable fetch) {
+        waiting.computeIfAbsent(node, first -> new ArrayList<>()).add(fetch);
+        if (!timerIsSet) {
+            timerIsSet = true;
+            scheduler.after(LONGEST_MILLIS, () -> {
+                timerIsSet = false;
+                List.copyOf(waiting.keySet()).forEach(this::send);
+            });
+        }
+    }
+
+    /** Sends the fetches that wait for a node. To be called with every other fetch from it. */
+    void send(String node) {
+        List<Runnable> fetches = waiting.remove(node);
+        if (fetches != null) {
+            fetches.forEach(Runnable::run);
+        }
+    }
+
+    /** Moves the node for which most fetches wait to this place of the list, from among those at or behind it. */
+    void prefer(List<String> nodes, int place) {
+        int best = place;
+        for (int i = place + 1; i < nodes.size() && !waiting.isEmpty(); i++) {
+            best = count(nodes.get(i)) > count(nodes.get(best)) ? i : best;
+        }
+        if (best != place) {
+            nodes.add(place, nodes.remove(best));
+        }
+    }
+
+    private int count(String node) {
+        return waiting.getOrDefault(node, List.of()).size();
+    }
+}
