@@ -71,6 +71,16 @@ public final class CoordinatorMessages {
     /** Another node's steps of rounds, on which this one is to vote. */
     public record CastVotes(List<Step> steps) implements AboutKeys<List<Vote>> {}
 
+    /**
+     * Another replica queues for the turn of a key; answered when the turn is lent to it.
+     *
+     * @param deadlineNanos on this node's monotonic clock
+     */
+    public record BorrowTurn(String key, long deadlineNanos) implements AboutNode<Void> {}
+
+    /** The lender's question whether a round of the key still runs here in a borrowed turn. */
+    public record UsesTurn(String key) implements AboutNode<Boolean> {}
+
     /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
     public record Purge(PurgeRequest request) implements AboutKeys<List<Boolean>> {}
 

@@ -10,6 +10,9 @@ import java.util.function.Function;
  * concerns, so a question about one key may one day go elsewhere than one about the node. Callable from where the bus is.
  */
 public final class NodeBus {
+    /** The number of the loop that has the store. Front loops count from 1. */
+    public static final int HOME_LOOP = 0;
+
     private final Bus bus;
     private final Map<Part, String> addresses = new EnumMap<>(Part.class);
 
@@ -25,10 +28,15 @@ public final class NodeBus {
 
     /** @param nodeId the node's id */
     public NodeBus(Bus bus, String nodeId) {
+        this(bus, nodeId, HOME_LOOP);
+    }
+
+    /** @param loop whose coordinator answers {@link Part#REQUESTS}: {@link #HOME_LOOP}, or the number of a front loop */
+    public NodeBus(Bus bus, String nodeId, int loop) {
         this.bus = bus;
         Addresses ofNode = new Addresses(nodeId);
         for (Part part : Part.values()) {
-            addresses.put(part, ofNode.part(part));
+            addresses.put(part, ofNode.part(part) + (part == Part.REQUESTS && loop != HOME_LOOP ? "." + loop : ""));
         }
     }
 

@@ -9,6 +9,7 @@ import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.node.EventLoops;
 import io.kvorum.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -19,6 +20,7 @@ import io.vertx.core.transport.Transport;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,33 +90,38 @@ final class NodeLauncher implements ServerLauncher {
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
-    private static Vertx newVertx(Transport transport) {
+    private static Vertx newVertx(Transport transport, int eventLoops) {
         Vertx vertx = Vertx.builder()
                 .withTransport(transport)
                 .with(new VertxOptions()
                         // One class loader has everything, and each event would set it anew.
                         .setDisableTCCL(true)
-                        // All verticles of the node share one loop: a thread crossing costs more than their work.
-                        .setEventLoopPoolSize(1)
+                        .setEventLoopPoolSize(eventLoops)
                         .setFileSystemOptions(new FileSystemOptions()
                                 .setFileCachingEnabled(false)
                                 .setClassPathResolvingEnabled(false)))
                 .build();
         LOG.info("Sockets are served by {}", transport.name());
+        if (eventLoops > 1) {
+            LOG.info("The node has {} event loops (node.eventLoops)", eventLoops);
+        }
         return vertx;
     }
 
     private static int runNode(KvorumConfig config, ServerArgs args) {
         rememberNoNames();
         NodeRun run = NodeRun.begin();
+        int eventLoops = Objects.requireNonNullElse(
+                config.node().eventLoops(),
+                EventLoops.suitedTo(Runtime.getRuntime().availableProcessors()));
         Vertx vertx;
         try {
-            vertx = Transports.start(config.http().transport(), NodeLauncher::newVertx);
+            vertx = Transports.start(config.http().transport(), transport -> newVertx(transport, eventLoops));
         } catch (IllegalStateException e) {
             LOG.error("Node {} did not start: {}", config.node().id(), e.getMessage());
             return Exit.ERROR;
         }
-        Node.start(vertx, config, args.salvage())
+        Node.start(vertx, config, args.salvage(), eventLoops)
                 .onSuccess(node -> {
                     run.started(node);
                     LOG.info(

@@ -13,6 +13,7 @@ public final class ConfigFields {
             NodeConfig.ID,
             NodeConfig.DATA_DIR,
             NodeConfig.ZONE,
+            NodeConfig.EVENT_LOOPS,
             HttpConfig.HOST,
             HttpConfig.PORT,
             HttpConfig.ADVERTISED,

@@ -13,8 +13,9 @@ import java.util.Objects;
  *     {@code <dataDir>/<id>/}
  * @param zone default none, 1 to 64 letters, digits, dots, dashes or underscores, the first a letter or digit; null when
  *     nobody said where the node stands
+ * @param eventLoops default none, 1..65; null when the number of processors decides
  */
-public record NodeConfig(String id, String dataDir, String zone) {
+public record NodeConfig(String id, String dataDir, String zone, Integer eventLoops) {
     private static final String NAME = "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$";
     private static final String NAME_RANGE =
             "1 to 64 letters, digits, dots, dashes or underscores, the first a letter or digit";
@@ -43,9 +44,21 @@ public record NodeConfig(String id, String dataDir, String zone) {
             (String) null,
             "The node's location, such as a data centre or a rack. The copies of a key lie in different zones if all founders name one, or after kvorum cluster set --zones on.");
 
+    static final ConfigField<Long> EVENT_LOOPS = ConfigField.of(
+            "node.eventLoops",
+            new OptionalType<>(new IntegerType(1, 65)),
+            (Long) null,
+            "Threads that serve requests. With several, one has the store and the others take the connections. Without a number: 1 below"
+                    + " four processors or inside an application, else 1 + half of the processors, at most 9.");
+
     public NodeConfig {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(dataDir, "dataDir");
+    }
+
+    /** Of a node whose number of event loops is left to it. */
+    public NodeConfig(String id, String dataDir, String zone) {
+        this(id, dataDir, zone, null);
     }
 
     /** Of a node of which nobody said where it stands. */
@@ -62,10 +75,13 @@ public record NodeConfig(String id, String dataDir, String zone) {
     }
 
     static NodeConfig from(Settings settings) {
-        return new NodeConfig(settings.get(ID), settings.get(DATA_DIR), settings.get(ZONE));
+        Long loops = settings.get(EVENT_LOOPS);
+        return new NodeConfig(
+                settings.get(ID), settings.get(DATA_DIR), settings.get(ZONE), loops == null ? null : loops.intValue());
     }
 
     void into(Settings settings) {
         settings.put(ID, id).put(DATA_DIR, dataDir).put(ZONE, zone);
+        settings.put(EVENT_LOOPS, eventLoops == null ? null : Long.valueOf(eventLoops));
     }
 }

@@ -2,7 +2,6 @@ package io.kvorum.http;
 
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
@@ -56,6 +55,7 @@ public final class HttpApi {
     private final Connections connections;
 
     /**
+     * @param bus leads to the coordinator of this loop
      * @param readGate which keys this node may answer reads of
      * @param serving the same for all servers of the node
      * @param topology the topology in force, null before the node knows it; asked with every internal call
@@ -69,6 +69,7 @@ public final class HttpApi {
      */
     public HttpApi(
             Vertx vertx,
+            NodeBus bus,
             KvorumConfig config,
             Clock clock,
             PrometheusMeterRegistry meters,
@@ -84,7 +85,6 @@ public final class HttpApi {
             AccessControl access,
             String version) {
         this.config = config;
-        NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
         RequestRules rules = ConfiguredRules.of(config);
         Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
         this.connections = new Connections(
@@ -97,7 +97,7 @@ public final class HttpApi {
         Gateway gateway = new Gateway(bus, config, clock, scheduler, admission);
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, load.connectedFollowers());
         // An unsent event is in memory twice: as an object, and encoded.
-        UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2, clock);
+        UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2 / load.servers(), clock);
         PeerGate gate = new PeerGate(bus, config, topology, layout, lives, levels);
         Consumer<String> pinged = caller -> serving.pinged(caller, health.status());
         this.router = new ApiRouter(

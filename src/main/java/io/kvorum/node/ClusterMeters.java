@@ -17,6 +17,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Shows the member list in force, and what this node knows of each member. */
 final class ClusterMeters {
@@ -26,6 +27,7 @@ final class ClusterMeters {
     static void register(
             MeterRegistry registry,
             Peers peers,
+            Supplier<Number> waitingForPeers,
             Membership membership,
             LevelWatch levels,
             Redelivery redelivery,
@@ -38,7 +40,7 @@ final class ClusterMeters {
                         (double) held.levels().own().uses())
                 .description("Level of the forms that this node writes and sends")
                 .register(registry);
-        Gauge.builder("kvorum.peer.waiting", peers, Peers::waiting)
+        Gauge.builder("kvorum.peer.waiting", waitingForPeers)
                 .description("Records and keys that wait to be sent to peers")
                 .register(registry);
         PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);

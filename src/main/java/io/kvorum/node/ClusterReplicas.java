@@ -84,4 +84,9 @@ final class ClusterReplicas implements Replicas {
     public boolean suspects(String node) {
         return !node.equals(self) && peers.suspects(node);
     }
+
+    @Override
+    public void probe(String node) {
+        peers.probe(node);
+    }
 }

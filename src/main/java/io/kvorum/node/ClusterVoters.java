@@ -55,6 +55,8 @@ final class ClusterVoters implements RoundPorts {
     void addTo(HandlerTable handlers, Paxos paxos) {
         VoterWatch watch = paxos.voters();
         handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
+                .on(CoordinatorMessages.BorrowTurn.class, asked -> paxos.lendTurn(asked.key(), asked.deadlineNanos()))
+                .on(CoordinatorMessages.UsesTurn.class, asked -> Future.succeededFuture(paxos.usesTurn(asked.key())))
                 .on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
                 .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.request()))
                 .on(CoordinatorMessages.GiveReserved.class, give -> give(watch, give.pull()));
@@ -90,6 +92,16 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
         return replicas.forwardRead(node, key, deadlineNanos);
+    }
+
+    @Override
+    public Future<Void> borrowTurn(String node, String key, long deadlineNanos) {
+        return replicas.borrowTurn(node, key, deadlineNanos);
+    }
+
+    @Override
+    public Future<Boolean> usesTurn(String node, String key) {
+        return replicas.usesTurn(node, key);
     }
 
     @Override

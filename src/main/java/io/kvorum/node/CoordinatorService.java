@@ -200,6 +200,14 @@ public final class CoordinatorService {
         return matters;
     }
 
+    Scheduler scheduler() {
+        return scheduler;
+    }
+
+    OwnStorage storage() {
+        return storage;
+    }
+
     Members members() {
         return cluster.members();
     }

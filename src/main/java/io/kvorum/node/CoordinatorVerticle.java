@@ -4,32 +4,20 @@ import io.kvorum.access.Audit;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.VertxBus;
-import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;
-import io.kvorum.gateway.auth.AccessControl;
-import io.kvorum.peer.HttpWire;
-import io.kvorum.peer.SigningWire;
-import io.kvorum.peer.Wire;
-import io.kvorum.port.Clock;
-import io.kvorum.port.Entropy;
-import io.kvorum.port.Names;
-import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.voters.VoterWatch;
 import io.kvorum.replication.repair.Repair;
-import io.kvorum.runtime.SystemNames;
-import io.kvorum.runtime.VertxNames;
-import io.kvorum.runtime.VertxScheduler;
-import io.kvorum.tls.NodeCertificates;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,74 +28,54 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorVerticle.class);
 
+    private final LoopPorts.Shared shared;
     private final KvorumConfig config;
     private final StoredState stored;
     private final String address;
     private final NodeView view;
-    private final Clock clock;
-    private final ClusterClock clusterClock;
-    private final Entropy entropy;
     private final MeterRegistry registry;
     private final ReplicationMeters meters;
-    private final RequestMemory memory;
     private final FollowerLimit followers;
-    private final AccessControl access;
-    /** Null without TLS. */
-    private final NodeCertificates certificates;
+    private final List<FrontVerticle> fronts;
 
-    private HttpWire wire;
+    private LoopPorts loop;
     private CoordinatorService.Ports ports;
     private volatile Discovery discovery;
     private volatile CoordinatorService service;
     private Bus.Registration requests;
     private Bus.Registration matters;
     private KvBusRoutes routes;
-    private LoopDelay loopDelay;
     private boolean stopping;
 
-    /** @see CoordinatorService */
+    /**
+     * @param fronts are deployed, and begin to coordinate when this one does
+     * @see CoordinatorService
+     */
     CoordinatorVerticle(
-            KvorumConfig config,
+            LoopPorts.Shared shared,
             StoredState stored,
             String address,
             NodeView view,
-            Clock clock,
-            ClusterClock clusterClock,
-            Entropy entropy,
-            MeterRegistry registry,
             ReplicationMeters meters,
-            RequestMemory memory,
             FollowerLimit followers,
-            AccessControl access,
-            NodeCertificates certificates) {
-        this.config = config;
+            List<FrontVerticle> fronts) {
+        this.shared = shared;
+        this.config = shared.config();
         this.stored = stored;
         this.address = address;
         this.view = view;
-        this.clock = clock;
-        this.clusterClock = clusterClock;
-        this.entropy = entropy;
-        this.registry = registry;
+        this.registry = shared.registry();
         this.meters = meters;
-        this.memory = memory;
         this.followers = followers;
-        this.access = access;
-        this.certificates = certificates;
+        this.fronts = fronts;
     }
 
     @Override
     public Future<?> start() {
-        String node = config.node().id();
-        NodeBus bus = new NodeBus(new VertxBus(vertx), node);
-        VertxScheduler scheduler = new VertxScheduler(vertx, context, clock);
-        Names names = new VertxNames(
-                new SystemNames("kvorum-names-" + node, task -> context.runOnContext(now -> task.run())), vertx);
-        wire = NodeOptions.wire(vertx, config, certificates, names, clock, scheduler);
-        ports = new CoordinatorService.Ports(
-                bus, config.isGuarded() ? guarded(wire) : wire, scheduler, clusterClock, entropy, memory::readBytes);
+        loop = new LoopPorts(context, NodeBus.HOME_LOOP, shared);
+        ports = loop.ports();
+        NodeBus bus = ports.bus();
         discovery = Discovery.of(config, stored, address, view, ports);
-        loopDelay = new LoopDelay(registry, scheduler, clock);
-        loopDelay.start();
         requests = bus.serve(
                 NodeBus.Part.REQUESTS,
                 question -> service == null ? discovery.handle(question) : service.request(question));
@@ -117,32 +85,11 @@ final class CoordinatorVerticle extends VerticleBase {
                 question -> service == null
                         ? discovery.handle(question)
                         : warmup.before(question, service.matters()::answer));
-        routes = new KvBusRoutes(vertx, config, clock, followers);
+        routes = new KvBusRoutes(vertx, config, shared.clock(), followers);
         if (config.access().bus()) {
             routes.start();
         }
         return Future.succeededFuture();
-    }
-
-    /** Others may lack the secret while access.required is false, or where their certificates prove who they are. */
-    private boolean needsSignature(Wire.Reply reply) {
-        return access.goesByCertificates()
-                ? !reply.isCertified()
-                : config.access().required();
-    }
-
-    /** Signs the calls if there is a secret, and notes whom this node still calls. */
-    private Wire guarded(Wire bare) {
-        Wire signing = access.signatures() == null
-                ? bare
-                : new SigningWire(bare, access.signatures()::own, this::needsSignature, clock, entropy);
-        return call -> {
-            String receiver = call.headers().get(InternalHeaders.RECEIVER);
-            if (receiver != null) {
-                access.handovers().calls(receiver);
-            }
-            return signing.call(call);
-        };
     }
 
     /**
@@ -178,6 +125,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 new CoordinatorService.Listeners(meters, new TransferMeters(registry, view));
         CoordinatorService begun = new CoordinatorService(config, starting, address, view, ports, listeners);
         service = begun;
+        fronts.forEach(front -> front.begin(begun));
         Membership membership = begun.members().membership();
         VoterWatch voters = begun.paxos().voters();
         membership.addListener((after, before, now) -> {
@@ -189,14 +137,15 @@ final class CoordinatorVerticle extends VerticleBase {
         ClusterMeters.register(
                 registry,
                 begun.peers(),
+                () -> begun.peers().waiting() + ofFronts(FrontService::waitingForPeers),
                 membership,
                 begun.members().levels(),
                 repair.redelivery(),
                 repair.antiEntropy());
         ClusterMeters.register(registry, voters);
         ClusterMeters.register(registry, membership, config.node().id());
-        ClusterMeters.register(registry, clusterClock);
-        meters.watchReads(begun.coordinator()::waitingReads);
+        ClusterMeters.register(registry, shared.clusterClock());
+        meters.watchReads(() -> begun.coordinator().waitingReads() + ofFronts(FrontService::waitingReads));
         meters.watchViews(begun.watches()::bytes);
         meters.watchEnded(repair::endedRecords);
         new StatusService(
@@ -205,11 +154,15 @@ final class CoordinatorVerticle extends VerticleBase {
                         view.readGate(),
                         voters,
                         begun.moves(),
-                        access::digest,
-                        clusterClock,
+                        shared.access()::digest,
+                        shared.clusterClock(),
                         registry)
                 .addTo(begun.matters());
         return begun.start();
+    }
+
+    private int ofFronts(ToIntFunction<FrontService> count) {
+        return fronts.stream().map(FrontVerticle::service).mapToInt(count).sum();
     }
 
     /** Looks for no cluster any more: a start that is under way fails. Callable from any thread. */
@@ -239,9 +192,8 @@ final class CoordinatorVerticle extends VerticleBase {
         if (service != null) {
             service.stop();
         }
-        loopDelay.stop();
         return routes.stop()
                 .compose(finished -> Future.join(requests.unregister(), matters.unregister()))
-                .onComplete(done -> wire.close());
+                .onComplete(done -> loop.close());
     }
 }

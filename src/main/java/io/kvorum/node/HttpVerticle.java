@@ -1,5 +1,7 @@
 package io.kvorum.node;
 
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.VertxBus;
 import io.kvorum.config.Address;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
@@ -14,8 +16,11 @@ import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.tls.NodeCertificates;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,10 +28,12 @@ import java.net.InetSocketAddress;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Owns the HTTP server, if the node is to have one. */
+/** Owns the HTTP server of one loop, if the node is to have any. */
 final class HttpVerticle extends VerticleBase {
     private static final long FAREWELL_MILLIS = 250;
 
+    private final int loop;
+    private final Future<SocketAddress> address;
     private final KvorumConfig config;
     private final Clock clock;
     private final PrometheusMeterRegistry registry;
@@ -42,7 +49,13 @@ final class HttpVerticle extends VerticleBase {
     private HttpServer server;
     private volatile int actualPort;
 
+    /**
+     * @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop
+     * @param address from {@link #addressOf}, the same for all servers of the node
+     */
     HttpVerticle(
+            int loop,
+            Future<SocketAddress> address,
             KvorumConfig config,
             Clock clock,
             PrometheusMeterRegistry registry,
@@ -52,6 +65,8 @@ final class HttpVerticle extends VerticleBase {
             ServerLoad load,
             AccessControl access,
             NodeCertificates certificates) {
+        this.loop = loop;
+        this.address = address;
         this.config = config;
         this.clock = clock;
         this.registry = registry;
@@ -71,6 +86,7 @@ final class HttpVerticle extends VerticleBase {
         }
         api = new HttpApi(
                 vertx,
+                new NodeBus(new VertxBus(vertx), config.node().id(), loop),
                 config,
                 clock,
                 registry,
@@ -87,7 +103,10 @@ final class HttpVerticle extends VerticleBase {
                 BuildVersion.read());
         HttpServer bare = vertx.createHttpServer(api.serverOptions());
         server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
-        return listenAlone()
+        Promise<SocketAddress> here = ((ContextInternal) context).promise();
+        address.onComplete(here);
+        return here.future()
+                .compose(server::listen)
                 .onSuccess(listening -> actualPort = listening.actualPort())
                 .recover(failure -> Future.failedFuture(new IOException(
                         "Nothing can listen at "
@@ -109,15 +128,21 @@ final class HttpVerticle extends VerticleBase {
 
     /**
      * Vert.x does not fail the second of two servers at one host and port, it hands out the connections in turn: a key put at
-     * one would be looked for at the other. It tells them apart by the host's name, so this one listens under a name that
-     * nobody else has, and the system refuses whoever comes second.
+     * one would be looked for at the other. It tells them apart by the host's name, so a node's servers listen under a name that
+     * nobody else has, and the system refuses whoever comes second. A free port is shared under a number instead.
      */
-    private Future<HttpServer> listenAlone() {
-        String own = "kvorum-" + UUID.randomUUID();
-        return vertx.executeBlocking(() -> InetAddress.getByAddress(
-                        own, InetAddress.getByName(config.http().host()).getAddress()))
-                .compose(address -> server.listen(SocketAddress.inetSocketAddress(
-                        new InetSocketAddress(address, config.http().port()))));
+    static Future<SocketAddress> addressOf(Vertx vertx, HttpConfig http) {
+        if (!http.listens()) {
+            return Future.succeededFuture();
+        }
+        UUID own = UUID.randomUUID();
+        return vertx.executeBlocking(() -> {
+            InetAddress host = InetAddress.getByName(http.host());
+            return http.port() == 0
+                    ? SocketAddress.sharedRandomPort(1 + (own.hashCode() >>> 2), host.getHostAddress())
+                    : SocketAddress.inetSocketAddress(new InetSocketAddress(
+                            InetAddress.getByAddress("kvorum-" + own, host.getAddress()), http.port()));
+        });
     }
 
     int actualPort() {

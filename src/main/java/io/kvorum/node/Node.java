@@ -1,6 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.access.Audit;
+import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.HttpConfig;
@@ -28,12 +29,17 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +61,7 @@ public final class Node {
     private final Vertx vertx;
     private final KvorumConfig config;
     private final boolean salvage;
+    private final EventLoops loops;
     private final Clock clock = new SystemClock();
     private final Entropy entropy = new SecureEntropy();
     private final NodeState state = new NodeState(clock);
@@ -72,6 +79,7 @@ public final class Node {
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
     private final Closeable whenClosing = closing -> stop().onComplete(closing);
+    private final List<String> servers = new ArrayList<>();
     private final Deque<String> deployed = new ArrayDeque<>();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final StorageMeters storageMeters = new StorageMeters(registry, clock, this::fail);
@@ -80,11 +88,14 @@ public final class Node {
     private DiskMeters diskMeters;
     private ServerLoad load;
     private HttpVerticle http;
+    private LoopPorts.Shared shared;
+    private List<FrontVerticle> fronts;
     private volatile CoordinatorVerticle coordinator;
     private long filesTimer = -1;
     private Future<Void> stopped;
 
-    private Node(Vertx vertx, KvorumConfig config, boolean salvage) {
+    private Node(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops) {
+        this.loops = new EventLoops(vertx, eventLoops);
         this.vertx = vertx;
         this.config = config;
         this.salvage = salvage;
@@ -104,7 +115,13 @@ public final class Node {
      * @return completes when the node serves requests; fails, with everything stopped again, when it cannot
      */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage) {
-        Node node = new Node(vertx, config, salvage);
+        return start(
+                vertx, config, salvage, Objects.requireNonNullElse(config.node().eventLoops(), 1));
+    }
+
+    /** The same on so many loops of the Vert.x, whatever the configuration says. */
+    public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops) {
+        Node node = new Node(vertx, config, salvage, eventLoops);
         // Vert.x itself would end all verticles at once.
         ((VertxInternal) vertx).addCloseHook(node.whenClosing);
         // In its own context: that of the caller may be gone when the start ends.
@@ -136,11 +153,22 @@ public final class Node {
                 NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
         StorageSettings storage = NodeOptions.storage(config, salvage);
         JvmMeters.register(registry);
-        load = new ServerLoad(config.limits(), memory::bodyBytes, registry);
-        http = new HttpVerticle(config, clock, registry, state, view, taken, load, access, certificates);
+        load = new ServerLoad(config.limits(), loops.ofHttp().size(), memory::bodyBytes, registry);
+        shared = new LoopPorts.Shared(
+                config,
+                clock,
+                clusterClock,
+                entropy,
+                registry,
+                () -> memory.readBytes() / loops.count(),
+                access,
+                certificates);
+        fronts = loops.fronts().stream()
+                .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
+                .toList();
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
-                .compose(opened -> deploy(http))
+                .compose(opened -> listen())
                 .compose(listening -> {
                     StorageVerticle opening = new StorageVerticle(
                             storage,
@@ -155,6 +183,8 @@ public final class Node {
                             .onSuccess(service -> memory.watch(service::takenMemory));
                 })
                 .compose(recovered -> vertx.executeBlocking(() -> newCoordinator(recovered)))
+                .compose(made -> inOrder(loops.fronts(), loop -> deploy(fronts.get(loop - 1), loop, deployed::push))
+                        .map(made))
                 .compose(this::deploy)
                 .compose(deployed -> deploy(new SnapshotVerticle(
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
@@ -163,6 +193,23 @@ public final class Node {
                     state.enter(HealthSource.Status.UP);
                     ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
                 });
+    }
+
+    private Future<Void> listen() {
+        Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
+        return inOrder(loops.ofHttp(), loop -> {
+            http = new HttpVerticle(
+                    loop, address, config, clock, registry, state, view, taken, load, access, certificates);
+            return deploy(http, loop, servers::add);
+        });
+    }
+
+    private static Future<Void> inOrder(List<Integer> loops, IntFunction<Future<Void>> step) {
+        Future<Void> done = Future.succeededFuture();
+        for (int loop : loops) {
+            done = done.compose(before -> step.apply(loop));
+        }
+        return done;
     }
 
     /** Reads the files that the settings name, and goes on to look whether they change. */
@@ -200,20 +247,8 @@ public final class Node {
         }
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
-        coordinator = new CoordinatorVerticle(
-                config,
-                stored,
-                address(),
-                view,
-                clock,
-                clusterClock,
-                entropy,
-                registry,
-                replicationMeters,
-                memory,
-                load.followers(),
-                access,
-                certificates);
+        coordinator =
+                new CoordinatorVerticle(shared, stored, address(), view, replicationMeters, load.followers(), fronts);
         return coordinator;
     }
 
@@ -260,30 +295,32 @@ public final class Node {
     }
 
     private Future<Void> deploy(VerticleBase verticle) {
+        return deploy(verticle, NodeBus.HOME_LOOP, deployed::push);
+    }
+
+    private Future<Void> deploy(VerticleBase verticle, int loop, Consumer<String> remember) {
         if (state.status() == HealthSource.Status.STOPPING) {
             return Future.failedFuture(new IllegalStateException("The node was stopped while it started"));
         }
-        return vertx.deployVerticle(verticle).map(id -> {
-            deployed.push(id);
+        return loops.deploy(verticle, loop).map(id -> {
+            remember.accept(id);
             return null;
         });
     }
 
-    /** The HTTP server first, for it still passes on what is in flight; then the others as they were built, backwards. */
+    /** The HTTP servers first, for they still pass on what is in flight; then the others as they were built, backwards. */
     private Future<Void> undeployAll() {
         vertx.cancelTimer(filesTimer);
-        return undeploy(deployed.pollLast()).transform(closed -> undeployRest(closed.cause()));
+        return Future.join(servers.stream().map(vertx::undeploy).toList())
+                .transform(closed -> undeployRest(closed.cause()));
     }
 
     private Future<Void> undeployRest(Throwable failure) {
         if (deployed.isEmpty()) {
             return failure == null ? Future.succeededFuture() : Future.failedFuture(failure);
         }
-        return undeploy(deployed.poll()).transform(done -> undeployRest(failure == null ? done.cause() : failure));
-    }
-
-    private Future<Void> undeploy(String id) {
-        return id == null ? Future.succeededFuture() : vertx.undeploy(id);
+        return vertx.undeploy(deployed.poll())
+                .transform(done -> undeployRest(failure == null ? done.cause() : failure));
     }
 
     /** The port that the HTTP server listens on; differs from the configured one when that was 0. -1 without a server. */

@@ -10,6 +10,7 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The coordinator's only way to this node's storage: for reads, writes, merges, walks and small files. The storage may be on
@@ -48,14 +50,33 @@ final class OwnStorage implements RepairStorage {
     private final NodeBus bus;
     private final ReadGate readGate;
     private final Clock clock;
+    /** That of the home loop, which alone changes the actor. */
+    private final OwnStorage ofHome;
+
+    private final Supplier<Future<Void>> whenRenewed;
     /** A change of the actor that the storage has not confirmed; else null. */
-    private Future<Void> renewal;
+    private volatile Future<Void> renewal;
 
     /** @param readGate which keys this node may answer reads of */
     OwnStorage(NodeBus bus, ReadGate readGate, Clock clock) {
         this.bus = bus;
         this.readGate = readGate;
         this.clock = clock;
+        this.ofHome = this;
+        this.whenRenewed = this::renewed;
+    }
+
+    private OwnStorage(OwnStorage ofHome, NodeBus bus, HomeLoop home) {
+        this.bus = bus;
+        this.readGate = ofHome.readGate;
+        this.clock = ofHome.clock;
+        this.ofHome = ofHome;
+        this.whenRenewed = () -> home.ask(() -> ofHome.renewal == null ? Future.succeededFuture() : ofHome.renewed());
+    }
+
+    /** The way of a front loop, whose writes wait for this one's changes of the actor. */
+    OwnStorage onFrontLoop(NodeBus busOfFront, HomeLoop home) {
+        return new OwnStorage(this, busOfFront, home);
     }
 
     private <A> Future<A> ask(Question<A> question) {
@@ -68,7 +89,7 @@ final class OwnStorage implements RepairStorage {
 
     /** See {@link Replicas#mint}. */
     Future<Minted> mint(WriteRequest request) {
-        return renewal == null ? minted(request) : renewed().compose(done -> minted(request));
+        return ofHome.renewal == null ? minted(request) : whenRenewed.get().compose(done -> minted(request));
     }
 
     private Future<Minted> minted(WriteRequest request) {

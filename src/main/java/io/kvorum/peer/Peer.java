@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Another node as this one knows it: where it is, and what all calls to it tell of its health. There is one for each node,
- * whatever number of links lead there. Used on one loop, but for {@link #reachable}.
+ * whatever number of links lead there. Callable from any thread.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -30,7 +30,7 @@ final class Peer {
     private final PeerHealth health;
     private final Clock clock;
     private final long sinceNanos;
-    private String address;
+    private volatile String address;
     /** Whether the log says that the peer is down. */
     private boolean reported;
 
@@ -56,18 +56,22 @@ final class Peer {
 
     /** Whether a call may go to the peer now; see {@link PeerHealth#admits}. */
     boolean admitsCall() {
+        return health.reachable() || admitsProbe();
+    }
+
+    private synchronized boolean admitsProbe() {
         return health.admits(clock.nanoTime());
     }
 
     /** Why no call may go to it. */
-    KvorumException down() {
+    synchronized KvorumException down() {
         return new KvorumException(
                 FailureCode.UNAVAILABLE,
                 "Node " + node + " at " + address + " is down since " + health.consecutiveFailures()
                         + " failed calls; it is tried again with backoff");
     }
 
-    void answered() {
+    synchronized void answered() {
         if (!health.reachable()) {
             LOG.info("Node {} at {} answers{}", node, address, reported ? " again" : "");
             reported = false;
@@ -83,25 +87,31 @@ final class Peer {
     <A> Future<A> awaiting(boolean measured, Supplier<Future<A>> call) {
         long began = clock.nanoTime();
         Future<A> answer = call.get();
-        health.callBegan(began);
-        return answer.andThen((told, failure) -> {
-            health.callEnded();
-            if (measured && failure == null) {
-                health.measured(clock.nanoTime() - began);
-            }
-        });
+        callBegan(began);
+        return answer.andThen((told, failure) -> callEnded(began, measured && failure == null));
+    }
+
+    private synchronized void callBegan(long beganNanos) {
+        health.callBegan(beganNanos);
+    }
+
+    private synchronized void callEnded(long beganNanos, boolean measured) {
+        health.callEnded();
+        if (measured) {
+            health.measured(clock.nanoTime() - beganNanos);
+        }
     }
 
     /** See {@link PeerHealth#isSuspected}. */
-    boolean isSuspected() {
+    synchronized boolean isSuspected() {
         return health.isSuspected(clock.nanoTime());
     }
 
-    void presumeUp() {
+    synchronized void presumeUp() {
         health.presumeUp();
     }
 
-    void failed(KvorumException why) {
+    synchronized void failed(KvorumException why) {
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
@@ -125,7 +135,7 @@ final class Peer {
         return health.reachable();
     }
 
-    OptionalLong lastContactNanos() {
+    synchronized OptionalLong lastContactNanos() {
         return health.lastContactNanos();
     }
 }

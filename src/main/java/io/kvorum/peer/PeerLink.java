@@ -42,6 +42,9 @@ final class PeerLink {
     /** A look needs no disk, and must not wait behind steps that do. */
     private final Lane<Step, Vote> looks;
 
+    private final long timeoutMillis;
+    private Future<?> probe = Future.succeededFuture();
+
     /**
      * @param soon runs a task when the loop has dealt with what has arrived by now
      * @param learnt completes when this node knows what an answer from an address told of the topology; fails when it could not
@@ -58,6 +61,7 @@ final class PeerLink {
         this.http = http;
         this.clock = clock;
         this.learnt = learnt;
+        this.timeoutMillis = settings.peerTimeoutMillis();
         this.fairMillis = settings.peerTimeoutMillis() / 2;
         this.stores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.largeStores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
@@ -79,6 +83,10 @@ final class PeerLink {
                 soon,
                 settings.batchRecords(),
                 settings.batchBytes());
+    }
+
+    Peer peer() {
+        return peer;
     }
 
     void moveTo(String newAddress) {
@@ -116,6 +124,18 @@ final class PeerLink {
     /** Yields what the peer's wall clock shows, if its version tells that. */
     Future<OptionalLong> ping(long timeoutMillis) {
         return peer.awaiting(true, () -> ask(PeerCalls.PING, null, timeoutMillis));
+    }
+
+    /** Pings the peer, unless the last probe has no answer yet. */
+    void probe() {
+        if (probe.isComplete()) {
+            probe = ping(timeoutMillis);
+        }
+    }
+
+    /** How long a call may take that has no deadline of its own. */
+    long timeoutMillis() {
+        return timeoutMillis;
     }
 
     /** Asks the peer, unless it is down. */

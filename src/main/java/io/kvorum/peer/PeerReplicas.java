@@ -19,15 +19,28 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.paxos.RoundPorts} says. */
 public final class PeerReplicas {
     private final Peers peers;
+    private final Function<String, Optional<PeerLink>> links;
     private final Clock clock;
 
+    /** For the home loop. */
     public PeerReplicas(Peers peers, Clock clock) {
+        this(peers, peers::link, clock);
+    }
+
+    /** For a front loop, which asks for no {@link #hints}. */
+    public PeerReplicas(Peers peers, FrontLinks links, Clock clock) {
+        this(peers, links::link, clock);
+    }
+
+    private PeerReplicas(Peers peers, Function<String, Optional<PeerLink>> links, Clock clock) {
+        this.links = links;
         this.peers = peers;
         this.clock = clock;
     }
@@ -72,6 +85,18 @@ public final class PeerReplicas {
         return via(node, link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
     }
 
+    public Future<Void> borrowTurn(String node, String key, long deadlineNanos) {
+        return via(node, link -> link.ask(PeerCalls.BORROW_TURN, key, remaining(deadlineNanos)));
+    }
+
+    public Future<Boolean> usesTurn(String node, String key) {
+        return via(node, link -> link.ask(PeerCalls.USES_TURN, key, link.timeoutMillis()));
+    }
+
+    public void probe(String node) {
+        links.apply(node).ifPresent(PeerLink::probe);
+    }
+
     /** Which hints the member keeps of the key. One that is known to be down is not waited for. */
     public Future<Map<String, HybridTimestamp>> hints(Member member, String key) {
         return admits(member.id())
@@ -80,15 +105,15 @@ public final class PeerReplicas {
     }
 
     public boolean admits(String node) {
-        return peers.link(node).map(PeerLink::reachable).orElse(false);
+        return links.apply(node).map(PeerLink::reachable).orElse(false);
     }
 
     public boolean suspects(String node) {
-        return peers.link(node).map(PeerLink::isSuspected).orElse(false);
+        return links.apply(node).map(PeerLink::isSuspected).orElse(false);
     }
 
     private <T> Future<T> via(String node, Function<PeerLink, Future<T>> call) {
-        PeerLink link = peers.link(node).orElse(null);
+        PeerLink link = links.apply(node).orElse(null);
         if (link == null) {
             return Future.failedFuture(
                     new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no member any more"));

@@ -13,6 +13,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
+import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.IncarnationWatch;
 import io.kvorum.replication.members.LevelWatch;
@@ -57,11 +58,11 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final Entropy entropy;
-    /** Changed on the coordinator's loop, read by scrapes of the metrics. */
+    /** Changed on the coordinator's loop, read by front loops and scrapes of the metrics. */
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
 
-    private Future<Void> exchange = Future.succeededFuture();
-    private Future<Void> hearing = Future.succeededFuture();
+    private volatile Future<Void> exchange = Future.succeededFuture();
+    private volatile Future<Void> hearing = Future.succeededFuture();
     private Move lastBegun;
     private ClockListener clocks = (node, wallMillis, askedNanos) -> {};
 
@@ -105,6 +106,15 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     /** Sets who hears of the members' clocks. */
     public void onClock(ClockListener listener) {
         clocks = listener;
+    }
+
+    PeerSettings settings() {
+        return settings;
+    }
+
+    /** Whether what an answer told of members or lives is still on its way to the disk. Callable from any thread. */
+    boolean isLearning() {
+        return !exchange.isComplete() || !hearing.isComplete();
     }
 
     Optional<PeerLink> link(String node) {
@@ -269,8 +279,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
      * Completes when this node knows what an answer told of the members and their lives; fails when it could not learn of a
      * newer list, because its disk is full for example.
      */
-    private Future<Void> learnt(String address, Wire.Reply response) {
-        if (exchange.isComplete() && hearing.isComplete() && tellsOf(membership.topology(), response)) {
+    Future<Void> learnt(String address, Wire.Reply response) {
+        if (!isLearning() && tellsOf(membership.topology(), response)) {
             return exchange;
         }
         return learnInTurn(address, response, MOST_TURNS);
@@ -306,7 +316,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                                 + ", and this node could not learn more than that of epoch " + known);
     }
 
-    private void observe(String address, Wire.Reply response) {
+    void observe(String address, Wire.Reply response) {
         hearNode(response);
         exchangeTopologies(address, response);
     }
@@ -319,7 +329,10 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             return;
         }
         if (incarnations.isNews(node, life, knows)) {
-            hearing = incarnations.hear(node, life, knows);
+            // Set first: a front loop that sees the new lives must see that they are not on disk yet.
+            Promise<Void> heard = Promise.promise();
+            hearing = heard.future();
+            Coordinator.guarded(() -> incarnations.hear(node, life, knows)).onComplete(heard);
         }
         String levels = response.header(InternalHeaders.LEVEL);
         if (levelWatch.isNews(node, levels) && tellsOf(membership.topology(), response)) {
@@ -349,7 +362,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                 .onComplete(ended -> done.complete());
     }
 
-    private static boolean tellsOf(Topology known, Wire.Reply response) {
+    static boolean tellsOf(Topology known, Wire.Reply response) {
         return known.digest().equals(response.header(InternalHeaders.TOPOLOGY))
                 && Long.toString(known.epoch()).equals(response.header(InternalHeaders.EPOCH));
     }

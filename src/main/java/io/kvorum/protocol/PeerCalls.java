@@ -1,5 +1,6 @@
 package io.kvorum.protocol;
 
+import io.kvorum.bus.CoordinatorMessages.BorrowTurn;
 import io.kvorum.bus.CoordinatorMessages.CastVotes;
 import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
 import io.kvorum.bus.CoordinatorMessages.GetHints;
@@ -8,6 +9,7 @@ import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
 import io.kvorum.bus.CoordinatorMessages.PurgeReserved;
 import io.kvorum.bus.CoordinatorMessages.RepairKey;
+import io.kvorum.bus.CoordinatorMessages.UsesTurn;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.StatusMessages.GetStatus;
 import io.kvorum.bus.StorageMessages.Fetch;
@@ -40,6 +42,7 @@ import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -144,6 +147,28 @@ public final class PeerCalls {
                     Route.JSON,
                     nothing -> null));
 
+    /** The sender queues for the turn of a key whose rounds queue at the other. Answered when it has the turn. */
+    public static final PeerCall<String, Void> BORROW_TURN = new PeerCall<>(
+            Route.post("/internal/borrow-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
+            key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
+            (key, body) -> null,
+            ByPart.of(
+                    BorrowTurn.class,
+                    (body, rules, deadline) -> new BorrowTurn(ForwardCodec.decodeRead(body, rules), deadline),
+                    Route.JSON,
+                    nothing -> null));
+
+    /** Whether the other still uses a turn of this key that it has borrowed. */
+    public static final PeerCall<String, Boolean> USES_TURN = new PeerCall<>(
+            Route.post("/internal/uses-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
+            key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
+            (key, body) -> body != null && body.toString().strip().equals("true"),
+            ByPart.of(
+                    UsesTurn.class,
+                    (body, rules, deadline) -> new UsesTurn(ForwardCodec.decodeRead(body, rules)),
+                    Route.JSON,
+                    uses -> uses.toString().getBytes(StandardCharsets.US_ASCII)));
+
     /** Steps of rounds to vote on. */
     public static final PeerCall<List<Step>, List<Future<Vote>>> VOTE = new PeerCall<>(
             Route.post(
@@ -216,6 +241,8 @@ public final class PeerCalls {
             COORDINATE,
             READ,
             REPAIR,
+            BORROW_TURN,
+            USES_TURN,
             VOTE,
             TRANSFER,
             TOPOLOGY,
@@ -238,11 +265,16 @@ public final class PeerCalls {
         return ALL;
     }
 
-    /** Whether the call of this path hands on a client's request, and so waits for calls that the other node makes. */
+    /**
+     * Whether the call of this path is made for a single request of a client. There may be many at once, and most wait for calls that the
+     * other node makes.
+     */
     public static boolean isForward(String path) {
         return path.equals(COORDINATE.route().path())
                 || path.equals(READ.route().path())
-                || path.equals(REPAIR.route().path());
+                || path.equals(REPAIR.route().path())
+                || path.equals(BORROW_TURN.route().path())
+                || path.equals(USES_TURN.route().path());
     }
 
     /** A batch, or a single record that is larger than any batch: it must travel too, or it is never replicated. */

@@ -89,4 +89,7 @@ public interface Replicas {
     default boolean suspects(String node) {
         return false;
     }
+
+    /** Pings a node that may have nothing else to answer soon, so that it is {@linkplain #suspects suspected} if it is silent. */
+    default void probe(String node) {}
 }

@@ -121,7 +121,7 @@ class ConfigErrorsTest {
                 "{\"wal\": {\"fsnyc\": 1}}    | wal.fsnyc   | did you mean \"fsync\"?",
                 "{\"port\": 8080}             | port        | did you mean \"http.port\"?",
                 "{\"node\": {\"port\": 8080}} | node.port   | did you mean \"http.port\"?",
-                "{\"node\": {\"$schema\": \"x\"}} | node.$schema | one of dataDir, id",
+                "{\"node\": {\"$schema\": \"x\"}} | node.$schema | one of dataDir, eventLoops, id",
                 "{\"zzzzzzzz\": 1}            | zzzzzzzz    | one of access, clock, cluster, conflicts, http",
                 "{\"cluster\": {\"peers\": [{\"id\": \"a\", \"adress\": \"a:1\", \"address\": \"a:1\"}]}}"
                         + " | cluster.peers[0].adress | did you mean \"address\"?"

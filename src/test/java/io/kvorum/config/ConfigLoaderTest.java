@@ -85,7 +85,7 @@ class ConfigLoaderTest {
     @Test
     void every_setting_can_be_said_in_every_layer() throws IOException {
         JsonObject other = new JsonObject("""
-                {"node": {"id": "n9", "dataDir": "/d", "zone": "eu-1"},
+                {"node": {"id": "n9", "dataDir": "/d", "zone": "eu-1", "eventLoops": 3},
                  "http": {"host": "::1", "port": 9, "advertised": "kv:99", "idleTimeoutMs": 50000,
                           "transport": "jdk", "hosts": ["a", "b.c"], "origins": ["https://a:1"], "console": false},
                  "cluster": {"name": "c", "peers": [{"id": "a", "address": "a:1"}, {"id": "b", "address": "[::2]:2"}],

@@ -122,7 +122,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 return storage.apply(message);
             });
         }
-        load = new ServerLoad(config.limits(), () -> BODY_BYTES, meters);
+        load = new ServerLoad(config.limits(), 1, () -> BODY_BYTES, meters);
         admission = load.admission();
         access = new AccessControl(config, new SystemClock(), meters);
         access.watch(files, vertx);
@@ -147,6 +147,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         };
         return new HttpApi(
                 vertx,
+                new NodeBus(new VertxBus(vertx), NODE),
                 config,
                 new SystemClock(),
                 meters,

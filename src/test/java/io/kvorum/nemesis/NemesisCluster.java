@@ -8,6 +8,7 @@ import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Directories;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.TestLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -109,6 +110,7 @@ final class NemesisCluster implements Cluster, AutoCloseable {
                 Java.kvorumJar().toString(),
                 "server",
                 "--id=node" + number,
+                "--set=" + TestLoops.setting("node" + number),
                 "--addr=" + network.address(number),
                 "--data-dir=" + data(directory, number),
                 "--peers=" + String.join(",", peers)));

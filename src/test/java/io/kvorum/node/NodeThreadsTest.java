@@ -134,7 +134,13 @@ class NodeThreadsTest {
             redelivery = new Redelivery(
                     settings, ports, node -> true, new Backoff(100, 1_000, () -> 0), antiEntropy::missed);
             ClusterMeters.register(
-                    registry, peers, membership, ForgottenLevels.watch("node0", initial), redelivery, antiEntropy);
+                    registry,
+                    peers,
+                    peers::waiting,
+                    membership,
+                    ForgottenLevels.watch("node0", initial),
+                    redelivery,
+                    antiEntropy);
         }
 
         /** On the coordinator's thread. */

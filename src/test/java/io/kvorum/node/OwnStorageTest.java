@@ -11,12 +11,14 @@ import io.kvorum.bus.StorageMessages.RenewActor;
 import io.kvorum.bus.StorageMessages.Write;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -33,25 +35,23 @@ class OwnStorageTest {
     private final List<Question<?>> asked = new ArrayList<>();
     private final List<Promise<?>> answers = new ArrayList<>();
     private final ReadGate readGate = new ReadGate("node1");
-    private final OwnStorage storage = new OwnStorage(
-            new NodeBus(
-                    new Bus() {
-                        @Override
-                        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
-                            Promise<A> answer = Promise.promise();
-                            asked.add(question);
-                            answers.add(answer);
-                            return answer.future();
-                        }
+    private final NodeBus bus = new NodeBus(
+            new Bus() {
+                @Override
+                public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+                    Promise<A> answer = Promise.promise();
+                    asked.add(question);
+                    answers.add(answer);
+                    return answer.future();
+                }
 
-                        @Override
-                        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
-                            throw new UnsupportedOperationException("The test answers");
-                        }
-                    },
-                    "node1"),
-            readGate,
-            new ManualClock());
+                @Override
+                public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+                    throw new UnsupportedOperationException("The test answers");
+                }
+            },
+            "node1");
+    private final OwnStorage storage = new OwnStorage(bus, readGate, new ManualClock());
 
     private Future<Minted> write() {
         return storage.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
@@ -72,6 +72,21 @@ class OwnStorageTest {
 
         answers.get(1).complete();
         assertThat(kinds()).containsExactly(Write.class, RenewActor.class, Write.class);
+    }
+
+    @Test
+    void write_of_a_front_loop_waits_for_the_new_actor_that_the_home_loop_has_asked_for() {
+        VirtualTime time = new VirtualTime();
+        OwnStorage front = storage.onFrontLoop(bus, new HomeLoop(time.scheduler()::after, time.scheduler()::after));
+        storage.renewActor();
+
+        front.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
+        time.runDue();
+        assertThat(kinds()).containsExactly(RenewActor.class);
+
+        answers.get(0).complete();
+        time.runDue();
+        assertThat(kinds()).containsExactly(RenewActor.class, Write.class);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.TestLoops;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ final class LocalNode implements AutoCloseable {
     }
 
     private static List<String> serverArguments(String id, int port) {
-        return List.of("server", "--id", id, "--addr", ":" + port, "--data-dir", "kv-data");
+        return List.of(
+                "server", "--id", id, "--addr", ":" + port, "--data-dir", "kv-data", "--set", TestLoops.setting(id));
     }
 
     void start() {

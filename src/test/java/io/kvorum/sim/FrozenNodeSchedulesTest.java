@@ -8,12 +8,14 @@ import io.kvorum.check.Told.Outcome;
 import io.kvorum.sim.Script.Calls;
 import io.kvorum.sim.Script.Hold;
 import io.kvorum.sim.Script.Pending;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes while the home of their key is frozen. The replicas are a, which is the home, b and c; x is none. All times are simulated. */
 class FrozenNodeSchedulesTest {
@@ -65,6 +67,86 @@ class FrozenNodeSchedulesTest {
 
         assertThat(answerSoon(script.replica(replica), asked).outcome()).isEqualTo(outcome);
         assertThat(valueAfterThaw()).isEqualTo(left);
+    }
+
+    /** Lets the time pass in which the silence of a busy key's node is confirmed, and one round. */
+    private List<Told> answersWithin250Millis(List<Pending> requests) {
+        script.pass(250);
+        assertThat(requests).allMatch(Pending::isAnswered);
+        return requests.stream().map(Pending::answer).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("writesOfTen")
+    void write_of_a_busy_key_at_a_replica_is_answered_soon_and_counts_once(
+            int replica, Asked asked, Outcome outcome, String left) {
+        begin(a, Asked.create("10")).answer();
+        a.pause();
+
+        List<Told> told = answersWithin250Millis(List.of(begin(script.replica(replica), asked)));
+
+        assertThat(told).extracting(Told::outcome).containsExactly(outcome);
+        assertThat(valueAfterThaw()).isEqualTo(left);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void adds_go_on_when_the_replica_that_has_the_turn_freezes(int frozen) {
+        List<SimNode> others = new ArrayList<>(List.of(a, b, c));
+        SimNode holder = others.remove(frozen);
+        begin(a, Asked.create("10")).answer();
+        script.hold(Calls.WRITES, holder, others.get(0), others.get(1));
+        begin(holder, Asked.add(100));
+        holder.pause();
+
+        List<Told> told = answersWithin250Millis(
+                others.stream().map(node -> begin(node, Asked.add(1))).toList());
+
+        assertThat(told).extracting(Told::value).containsExactlyInAnyOrder("11", "12");
+    }
+
+    @Test
+    void slow_round_in_a_borrowed_turn_is_not_crossed() {
+        begin(a, Asked.create("10")).answer();
+        Hold writes = script.hold(Calls.WRITES, b, a, c);
+        Pending slow = begin(b, Asked.add(1));
+        Pending atHome = begin(a, Asked.add(2));
+        Pending atThird = begin(c, Asked.add(4));
+
+        script.pass(250);
+        assertThat(List.of(slow, atHome, atThird)).noneMatch(Pending::isAnswered);
+        writes.release();
+
+        assertThat(List.of(slow, atThird, atHome))
+                .extracting(add -> add.answer().value())
+                .containsExactly("11", "15", "17");
+    }
+
+    @Test
+    void next_home_lets_the_round_end_that_has_the_turn_of_the_frozen_one() {
+        begin(a, Asked.create("10")).answer();
+        Hold writes = script.hold(Calls.WRITES, c, a, b);
+        Pending lent = begin(c, Asked.add(1));
+        Pending waiting = begin(b, Asked.add(2));
+        a.pause();
+
+        script.pass(250);
+        writes.release();
+
+        assertThat(List.of(lent, waiting))
+                .extracting(add -> add.answer().value())
+                .containsExactly("11", "13");
+    }
+
+    @Test
+    void home_that_thaws_takes_back_the_turns_that_nobody_waits_for_any_more() {
+        begin(a, Asked.create("10")).answer();
+        a.pause();
+        answersWithin250Millis(List.of(begin(b, Asked.add(1)), begin(c, Asked.add(1))));
+        a.resume();
+        script.pass(1);
+
+        assertThat(answerSoon(a, Asked.add(1)).value()).isEqualTo("13");
     }
 
     @Test

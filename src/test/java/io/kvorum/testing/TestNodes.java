@@ -200,6 +200,7 @@ public final class TestNodes implements AutoCloseable {
                 .collect(Collectors.joining(","));
         List<String> settings = new ArrayList<>(List.of(
                 "node.id=" + id, "node.dataDir=" + directory, "http.port=" + ports.get(id), "cluster.peers=" + peers));
+        settings.add(TestLoops.setting(id));
         settings.addAll(shared);
         settings.addAll(own.apply(id));
         settings.addAll(List.of(more));
@@ -207,7 +208,8 @@ public final class TestNodes implements AutoCloseable {
     }
 
     private Future<Node> launch(String id, KvorumConfig config, boolean salvage) {
-        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        Vertx vertx = Vertx.vertx(
+                new VertxOptions().setEventLoopPoolSize(config.node().eventLoops()));
         Vertx left = vertxes.put(id, vertx);
         if (left != null) {
             // By a start that failed.

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerLoad {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLoad.class);
 
+    private final int servers;
     private final ConnectionLimits limits;
     private final Admission admission;
     private final FollowerLimit followers;
@@ -31,7 +32,8 @@ public final class ServerLoad {
      * @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present
      * @param meters show the counts
      */
-    public ServerLoad(LimitsConfig config, LongSupplier bodyBytes, MeterRegistry meters) {
+    public ServerLoad(LimitsConfig config, int servers, LongSupplier bodyBytes, MeterRegistry meters) {
+        this.servers = servers;
         this.limits = ConnectionLimits.within(config.connections(), Descriptors.most());
         this.admission = new Admission(config.inFlightRequests(), bodyBytes);
         this.followers = new FollowerLimit(config.followers());
@@ -59,6 +61,11 @@ public final class ServerLoad {
                 .description("Memory that bodies of clients' requests and large answers take")
                 .baseUnit("bytes")
                 .register(meters);
+    }
+
+    /** How many servers the node has. A limit that each keeps for itself is divided by this. */
+    public int servers() {
+        return servers;
     }
 
     ConnectionLimits limits() {

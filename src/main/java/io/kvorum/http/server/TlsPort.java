@@ -58,7 +58,7 @@ public final class TlsPort {
         this.scheduler = scheduler;
         this.trail = trail;
         // The other half is for those who are in already.
-        int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2));
+        int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2) / load.servers());
         this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
         this.done = counter(meters, "ok");
         for (Refusal refusal : Refusal.values()) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 final class AddRounds {
     private final RoundCoordination.Shared shared;
     private final ReplicationPorts ports;
+    private final BorrowedTurns turns;
     private final Memory memory;
 
     /** Begins work when there is memory for the key's record, and gives it this node's own state of the key. */
@@ -32,9 +33,15 @@ final class AddRounds {
 
     /** What the rounds of one batch have in common. */
     private record Run(
-            String key, AddBatch batch, QuorumLevel w, long deadlineNanos, Consumer<ReadAnswer> whenDecided) {}
+            String key,
+            AddBatch batch,
+            QuorumLevel w,
+            long deadlineNanos,
+            boolean forwarded,
+            Consumer<ReadAnswer> whenDecided) {}
 
-    AddRounds(RoundCoordination.Shared shared, Memory memory) {
+    AddRounds(RoundCoordination.Shared shared, BorrowedTurns turns, Memory memory) {
+        this.turns = turns;
         this.shared = shared;
         this.ports = shared.ports();
         this.memory = memory;
@@ -49,36 +56,15 @@ final class AddRounds {
         return add.answer().future();
     }
 
-    /**
-     * Runs a single add at a replica that borrows the key's turn.
-     *
-     * @return null when nothing was written, and the add is to be forwarded to the home
-     */
-    Future<WriteAnswer> addInTurnOf(String home, WriteRequest request, int w, Versioned own) {
-        PendingAdd add = new PendingAdd(request, w, request.deadlineNanos(), Promise.promise());
-        AddBatch batch = new AddBatch(List.of(add));
-        return shared.rounds().mintDot(request.key()).compose(dot -> {
-            batch.begin(List.of(dot));
-            Proposal proposal = Proposal.ofAdds(batch);
-            return new RoundCoordination(request.key(), proposal, request.w(), add.deadlineNanos(), shared)
-                    .runInTurnOf(home, HybridTimestamp.ZERO, !proposal.changes(own.last()))
-                    .compose(decided -> {
-                        if (decided == null || proposal.isOutdatedIn(decided.versioned())) {
-                            return Future.succeededFuture();
-                        }
-                        answer(batch, proposal, decided);
-                        return add.answer().future();
-                    });
-        });
-    }
-
     private Future<Void> run(List<PendingAdd> adds, Consumer<ReadAnswer> whenDecided) {
         PendingAdd patient = adds.get(0);
         for (PendingAdd add : adds) {
             patient = add.deadlineNanos() - patient.deadlineNanos() > 0 ? add : patient;
         }
         AddBatch batch = new AddBatch(adds);
-        Run run = new Run(patient.request().key(), batch, patient.request().w(), patient.deadlineNanos(), whenDecided);
+        boolean forwarded = adds.stream().allMatch(add -> add.request().forwarded());
+        Run run = new Run(
+                patient.request().key(), batch, patient.request().w(), patient.deadlineNanos(), forwarded, whenDecided);
         List<Scheduler.Cancellable> deadlines = new ArrayList<>();
         for (PendingAdd add : adds) {
             if (add.deadlineNanos() != run.deadlineNanos()) {
@@ -98,9 +84,9 @@ final class AddRounds {
         return Future.all(dots).compose(minted -> {
             run.batch().begin(minted.list());
             Proposal proposal = Proposal.ofAdds(run.batch());
-            return new RoundCoordination(run.key(), proposal, run.w(), run.deadlineNanos(), shared)
-                    .run(HybridTimestamp.ZERO, !proposal.changes(own.last()))
-                    .compose(decided -> ended(run, proposal, decided));
+            BorrowedTurns.Write write = new BorrowedTurns.Write(
+                    run.key(), proposal, run.w(), run.deadlineNanos(), HybridTimestamp.ZERO, run.forwarded());
+            return turns.run(write, own).compose(decided -> ended(run, proposal, decided));
         });
     }
 

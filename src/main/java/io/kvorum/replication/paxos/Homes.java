@@ -13,16 +13,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Chooses the home of a key, which is the replica at which its rounds queue, and forwards writes there. Used on the coordinator's loop.
+ * Chooses the home of a key, which is the replica at which its rounds queue, and forwards those writes there for which this node
+ * cannot {@linkplain BorrowedTurns borrow the turn}. Used on the coordinator's loop.
  *
  * <p>Writes pass over a suspected replica, unless an earlier write of their key waits there. That replica may only pause, in the middle of
  * a round. A round of another node would cross it and make its outcome unknown. So those writes wait here, where they are still not
  * applied, until the replica answers or is down.
  */
 final class Homes {
-    /** How often a waiting request asks again whether a node is suspected. */
-    static final long RECHECK_MILLIS = 20;
-
     private final String self;
     private final ReplicationPorts ports;
     /** How many forwarded writes have no answer yet. */
@@ -36,7 +34,7 @@ final class Homes {
     }
 
     /** The first replica that is up; this node when none is. */
-    String firstUp(PreferenceList replicas) {
+    private String firstUp(PreferenceList replicas) {
         for (String node : replicas.nodes()) {
             if (ports.replicas().admits(node)) {
                 return node;
@@ -68,7 +66,7 @@ final class Homes {
                     "Node " + suspected + " has not answered an earlier write of this key; try again later"));
         }
         Promise<Void> due = Promise.promise();
-        ports.scheduler().after(RECHECK_MILLIS, due::complete);
+        ports.scheduler().after(Silence.RECHECK_MILLIS, due::complete);
         return due.future().compose(now -> ofWrite(request, replicas));
     }
 

@@ -39,9 +39,6 @@ public final class KeyQueues {
     /** Who waits, for each key of which a request has its turn. */
     private final Map<String, Waiters> waiting = new HashMap<>();
 
-    /** The keys whose turn another node has, and what ends that if its round never writes. */
-    private final Map<String, Scheduler.Cancellable> lent = new HashMap<>();
-
     /** What a request does in its own turn. */
     @FunctionalInterface
     interface Work<T> {
@@ -53,6 +50,9 @@ public final class KeyQueues {
     private sealed interface Sharing {}
 
     private record Alone() implements Sharing {}
+
+    /** Another node, for all its requests of the key. */
+    private record Borrower() implements Sharing {}
 
     /** @param seen the join of what a majority held after the read came; null when it has not looked */
     private record Read(Versioned seen) implements Sharing {}
@@ -87,15 +87,21 @@ public final class KeyQueues {
 
     /** The requests that wait for one key, oldest first. */
     private static final class Waiters {
+        private static final int COUNT_ANEW = -1;
+
         private final Set<Waiter> all = new LinkedHashSet<>();
         /** Those of them that read, so that a turn need not search a long queue of writes. */
         private final Set<Waiter> reads = new LinkedHashSet<>();
 
+        /** Other nodes. They are not among {@link #all}. */
+        private final Set<Waiter> borrowers = new LinkedHashSet<>();
+        /** So many of them come before the next request of this node. */
+        private int borrowersDue = COUNT_ANEW;
         /** The result of the last round since the key became busy; null before. */
         private ReadAnswer decided;
 
         void add(Waiter waiter) {
-            all.add(waiter);
+            (waiter.sharing instanceof Borrower ? borrowers : all).add(waiter);
             if (waiter.sharing instanceof Read) {
                 reads.add(waiter);
             }
@@ -104,11 +110,31 @@ public final class KeyQueues {
         /** Says whether it was still waiting. */
         boolean remove(Waiter waiter) {
             reads.remove(waiter);
-            return all.remove(waiter);
+            return all.remove(waiter) || borrowers.remove(waiter);
+        }
+
+        boolean isEmpty() {
+            return all.isEmpty() && borrowers.isEmpty();
+        }
+
+        /** The nodes go round-robin. Each waits here with one request only, and would starve behind a long queue of this node. */
+        void giveTurn() {
+            if (borrowersDue == COUNT_ANEW) {
+                borrowersDue = borrowers.size();
+            }
+            if (borrowers.isEmpty() || (borrowersDue == 0 && !all.isEmpty())) {
+                borrowersDue = COUNT_ANEW;
+                giveOwnTurn();
+                return;
+            }
+            borrowersDue = Math.max(0, borrowersDue - 1);
+            Waiter next = borrowers.iterator().next();
+            remove(next);
+            next.turn.complete(new Own(List.of(), List.of()));
         }
 
         /** Gives the turn to the oldest request, or to the last of the plain writes that begin with it. */
-        void giveTurn() {
+        private void giveOwnTurn() {
             Iterator<Waiter> queue = all.iterator();
             Waiter runs = queue.next();
             List<Waiter> sharers = new ArrayList<>();
@@ -237,22 +263,19 @@ public final class KeyQueues {
         return seenOrNull != null && !seenOrNull.isLaterThan(decided.versioned());
     }
 
-    /** Gives another node the key's turn for so long at the most, unless somebody has it; says whether it did. */
-    boolean lend(String key, long millis) {
-        boolean free = waiting.putIfAbsent(key, new Waiters()) == null;
-        if (free) {
-            lent.put(key, ports.scheduler().after(millis, () -> takeBack(key)));
-        }
-        return free;
+    /** Completes when another node has the key's turn, which it keeps until {@link #takeBack}. Fails as {@link #inTurn} does. */
+    Future<?> lend(String key, long deadlineNanos) {
+        return turn(key, deadlineNanos, new Borrower());
     }
 
-    /** Ends the turn that another node has, if one has. */
+    /** Ends the turn that another node has. */
     void takeBack(String key) {
-        Scheduler.Cancellable end = lent.remove(key);
-        if (end != null) {
-            end.cancel();
-            leave(key);
-        }
+        leave(key);
+    }
+
+    /** Whether any request waits for the turn of a busy key. */
+    boolean isAwaited(String key) {
+        return !waiting.get(key).isEmpty();
     }
 
     private Future<Turn> turn(String key, long deadlineNanos, Sharing sharing) {
@@ -275,7 +298,7 @@ public final class KeyQueues {
     }
 
     private void leave(String key) {
-        if (waiting.get(key).all.isEmpty()) {
+        if (waiting.get(key).isEmpty()) {
             waiting.remove(key);
         } else {
             // Thousands may wait and each fail at once, which no stack would hold.
@@ -285,7 +308,7 @@ public final class KeyQueues {
 
     private void next(String key) {
         Waiters waiters = waiting.get(key);
-        if (waiters.all.isEmpty()) {
+        if (waiters.isEmpty()) {
             waiting.remove(key);
         } else {
             waiters.giveTurn();

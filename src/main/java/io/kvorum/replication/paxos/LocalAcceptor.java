@@ -12,30 +12,30 @@ import java.util.function.Function;
 
 /** Lets this node take those steps of rounds on which it has a vote. Used on the coordinator's loop. */
 final class LocalAcceptor {
-    /** A round that has not written by then has lost its coordinator, or meets a disk that hangs. */
-    private static final long LENT_MILLIS = 1_000;
-
     private final VoteGate voters;
-    private final KeyQueues queues;
+    private final LentTurns lent;
     private final Function<List<Step>, Future<List<Vote>>> storage;
 
     /** @param storage takes steps, and yields their votes when these are on disk */
-    LocalAcceptor(VoteGate voters, KeyQueues queues, Function<List<Step>, Future<List<Vote>>> storage) {
+    LocalAcceptor(VoteGate voters, LentTurns lent, Function<List<Step>, Future<List<Vote>>> storage) {
         this.voters = voters;
-        this.queues = queues;
+        this.lent = lent;
         this.storage = storage;
     }
 
     /** One vote for each step, in their order. */
     Future<List<Vote>> cast(List<Step> steps) {
         List<KvorumException> refusals = new ArrayList<>(steps.size());
+        // A step ends only the loan that it found. The turn may be lent anew while the disk works.
+        List<LentTurns.Loan> loans = new ArrayList<>(steps.size());
         List<Step> allowed = new ArrayList<>(steps.size());
         for (Step step : steps) {
             KvorumException refusal = voters.refusal(step.list(), step.key());
-            if (refusal == null && step.borrowsTurn() && !queues.lend(step.key(), LENT_MILLIS)) {
+            if (refusal == null && step.borrowsTurn() && !lent.lendIfIdle(step.key())) {
                 refusal = new KvorumException(FailureCode.OVERLOADED, "Another request has the key's turn");
             }
             refusals.add(refusal);
+            loans.add(refusal != null && step.borrowsTurn() ? null : lent.of(step.key()));
             if (refusal == null) {
                 allowed.add(step);
             }
@@ -44,22 +44,21 @@ final class LocalAcceptor {
             List<Vote> votes = new ArrayList<>(steps.size());
             int next = 0;
             for (int i = 0; i < steps.size(); i++) {
-                votes.add(
-                        refusals.get(i) == null
-                                ? taken(steps.get(i), taken.get(next++))
-                                : Vote.failed(refusals.get(i)));
+                Step step = steps.get(i);
+                Vote vote =
+                        refusals.get(i) == null ? ifStillVoter(step, taken.get(next++)) : Vote.failed(refusals.get(i));
+                if (loans.get(i) != null && endsTurn(step, vote)) {
+                    loans.get(i).end();
+                }
+                votes.add(vote);
             }
             return votes;
         });
     }
 
-    private Vote taken(Step step, Vote stored) {
-        Vote vote = ifStillVoter(step, stored);
-        boolean roundIsOver = vote.isYes() ? step.record() != null : step.borrowsTurn();
-        if (roundIsOver) {
-            queues.takeBack(step.key());
-        }
-        return vote;
+    /** A round that was overtaken tries again in the same turn, unless it has only just asked for that turn. */
+    private static boolean endsTurn(Step step, Vote vote) {
+        return step.record() != null ? vote.later() == null : (step.borrowsTurn() && !vote.isYes());
     }
 
     /** The node may have gone on to the next voter list while the disk worked, and handed the key over without this step. */

@@ -29,6 +29,8 @@ public final class Paxos implements Subsystem, TopologyListener {
     private final VoterWatch voters;
     private final VoteGate gate;
     private final LocalAcceptor acceptor;
+    private final LentTurns lent;
+    private final BorrowedTurns borrowed;
     private final Proposer proposer;
 
     /**
@@ -48,13 +50,20 @@ public final class Paxos implements Subsystem, TopologyListener {
         voters = new VoterWatch(host, stored, rounds);
         gate = new VoteGate(voters, members.membership()::layout, members.readGate());
         KeyQueues queues = new KeyQueues(ports);
-        acceptor = new LocalAcceptor(gate, queues, rounds::take);
+        Silence silence = new Silence(ports);
+        lent = new LentTurns(queues, ports, this::isTurnInUseElsewhere);
+        acceptor = new LocalAcceptor(gate, lent, rounds::take);
         HybridClock time =
                 new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
         Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, host.entropy());
         RoundCoordination.Shared shared = new RoundCoordination.Shared(
                 settings, ports, rounds, members, gate, acceptor, queues, hints, time, pauses);
-        proposer = new Proposer(shared, layout, largeReads);
+        borrowed = new BorrowedTurns(shared, layout, silence);
+        proposer = new Proposer(shared, layout, largeReads, silence, borrowed);
+    }
+
+    private Future<Boolean> isTurnInUseElsewhere(String key) {
+        return borrowed.isInUseElsewhere(key);
     }
 
     @Override
@@ -80,6 +89,16 @@ public final class Paxos implements Subsystem, TopologyListener {
     /** Votes on the steps of another node's rounds, in their order. */
     public Future<List<Vote>> cast(List<Step> steps) {
         return acceptor.cast(steps);
+    }
+
+    /** Completes when the key's turn is that of the node which asks. */
+    public Future<Void> lendTurn(String key, long deadlineNanos) {
+        return lent.lend(key, deadlineNanos);
+    }
+
+    /** Whether a round of the key runs here in a borrowed turn. */
+    public boolean usesTurn(String key) {
+        return borrowed.isInUse(key);
     }
 
     public Proposer proposer() {

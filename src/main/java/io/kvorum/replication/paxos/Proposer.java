@@ -35,8 +35,6 @@ import java.util.function.Supplier;
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
 public final class Proposer implements Rounds {
     private static final int WAY_BACK_SHARE = 8;
-    /** A key that had a round so lately will probably have another one now. */
-    private static final long BUSY_MILLIS = 100;
 
     private final RoundCoordination.Shared shared;
     private final ReplicationSettings settings;
@@ -45,6 +43,8 @@ public final class Proposer implements Rounds {
     private final LargeReads largeReads;
     private final AddRounds adds;
     private final Homes homes;
+    private final Silence silence;
+    private final BorrowedTurns turns;
     /** Reads that this node coordinates wait here for each other, so that many of them make one look and one call to the key's home. */
     private final KeyQueues linearizableReads;
     /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
@@ -52,13 +52,20 @@ public final class Proposer implements Rounds {
     /** Reserved keys whose reads have just waited for each other. They are answered together, so their clients ask again together. */
     private final Set<String> crowded = new HashSet<>();
 
-    Proposer(RoundCoordination.Shared shared, Supplier<Layout> layout, LargeReads largeReads) {
+    Proposer(
+            RoundCoordination.Shared shared,
+            Supplier<Layout> layout,
+            LargeReads largeReads,
+            Silence silence,
+            BorrowedTurns turns) {
+        this.silence = silence;
+        this.turns = turns;
         this.shared = shared;
         this.settings = shared.settings();
         this.ports = shared.ports();
         this.layout = layout;
         this.largeReads = largeReads;
-        this.adds = new AddRounds(shared, this::withMemory);
+        this.adds = new AddRounds(shared, turns, this::withMemory);
         this.homes = new Homes(settings.self(), ports);
         this.linearizableReads = new KeyQueues(ports);
         this.reservedReads = new KeyQueues(ports);
@@ -77,23 +84,11 @@ public final class Proposer implements Rounds {
     /** Rounds are right wherever they run. They queue at one node only so that they do not cross. */
     @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
-        return request.forwarded()
+        // A borrowed turn ends when its lender has the write, and the next round could overtake it at further replicas.
+        boolean borrows = replicas.contains(settings.self()) && turns.isPossible() && w(request) <= majority();
+        return request.forwarded() || borrows
                 ? writeHere(request)
-                : homes.ofWrite(request, replicas).compose(home -> writeWithHome(request, replicas, home));
-    }
-
-    private Future<WriteAnswer> writeWithHome(WriteRequest request, PreferenceList replicas, String home) {
-        // Adds that meet each other go home at once: they share rounds only where they all wait in one queue.
-        if (home.equals(settings.self())
-                || !replicas.contains(settings.self())
-                || (request.isAdd() && shared.queues().isBusy(request.key()))) {
-            return forwardHome(request, home);
-        }
-        // The home may have failed or fallen silent meanwhile.
-        return writeInBorrowedTurn(request, home)
-                .compose(written -> written != null
-                        ? Future.succeededFuture(written)
-                        : homes.ofWrite(request, replicas).compose(present -> forwardHome(request, present)));
+                : homes.ofWrite(request, replicas).compose(home -> forwardHome(request, home));
     }
 
     private Future<WriteAnswer> forwardHome(WriteRequest request, String home) {
@@ -109,7 +104,12 @@ public final class Proposer implements Rounds {
     }
 
     private String home(String key) {
-        return homes.firstUp(layout.get().ring().replicas(key));
+        for (String node : layout.get().ring().replicas(key).nodes()) {
+            if (!silence.isSilent(node)) {
+                return node;
+            }
+        }
+        return settings.self();
     }
 
     private Future<WriteAnswer> writeHere(WriteRequest request) {
@@ -153,34 +153,6 @@ public final class Proposer implements Rounds {
         });
     }
 
-    /**
-     * The same at a replica that borrows the key's turn. Steps of many rounds travel in one call, and a forwarded write takes one of its
-     * own, so this is much cheaper for keys that nobody else writes just now. And if the home freezes, a forwarded write is stuck there,
-     * while this one can go on.
-     *
-     * @param home the node at which the key's rounds queue
-     * @return null when nothing was written, and the write is to be forwarded there
-     */
-    private Future<WriteAnswer> writeInBorrowedTurn(WriteRequest request, String home) {
-        return inTurn(request.key(), request.deadlineNanos(), own -> {
-            boolean busy = ports.clock().wallMillis() - own.promised().millis() < BUSY_MILLIS;
-            if (busy || w(request) > majority()) {
-                return Future.succeededFuture();
-            }
-            if (request.isAdd()) {
-                return adds.addInTurnOf(home, request, majority(), own);
-            }
-            return shared.rounds().mintDot(request.key()).compose(dot -> {
-                Proposal proposal = Proposal.of(request, dot);
-                return new RoundCoordination(request.key(), proposal, request.w(), request.deadlineNanos(), shared)
-                        .runInTurnOf(home, seen(request), !proposal.changes(own.last()))
-                        .map(decided -> decided == null || proposal.isOutdatedIn(decided.versioned())
-                                ? null
-                                : answer(request, proposal, decided));
-            });
-        });
-    }
-
     private static HybridTimestamp seen(WriteRequest request) {
         return request.context() == null
                 ? HybridTimestamp.ZERO
@@ -203,8 +175,10 @@ public final class Proposer implements Rounds {
             HybridTimestamp above,
             Versioned own,
             Consumer<ReadAnswer> whenDecided) {
-        return new RoundCoordination(request.key(), proposal, request.w(), deadlineOf(request), shared)
-                .run(above, !proposal.changes(own.last()))
+        return turns.run(
+                        new BorrowedTurns.Write(
+                                request.key(), proposal, request.w(), deadlineOf(request), above, request.forwarded()),
+                        own)
                 .compose(decided -> {
                     if (proposal.isOutdatedIn(decided.versioned())) {
                         return propose(request, decided.versioned(), whenDecided);
@@ -239,7 +213,7 @@ public final class Proposer implements Rounds {
     @Override
     public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
         if (reservedReads.isBusy(key) && crowded.add(key)) {
-            ports.scheduler().after(BUSY_MILLIS, () -> crowded.remove(key));
+            ports.scheduler().after(BorrowedTurns.BUSY_MILLIS, () -> crowded.remove(key));
         }
         return reservedReads.read(key, deadlineNanos, () -> readOnce(key, home(key), deadlineNanos));
     }
@@ -268,9 +242,14 @@ public final class Proposer implements Rounds {
                         return readHere(key, deadlineNanos);
                     }
                     long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
-                    return shared.rounds()
-                            .forwardRead(home, key, halfTime)
-                            .recover(failure -> readHere(key, deadlineNanos));
+                    return silence.unlessSilent(home, shared.rounds().forwardRead(home, key, halfTime))
+                            .transform((told, failure) -> {
+                                if (failure != null) {
+                                    return readHere(key, deadlineNanos);
+                                }
+                                return told.map(Future::succeededFuture)
+                                        .orElseGet(() -> readOnce(key, home(key), deadlineNanos));
+                            });
                 });
     }
 

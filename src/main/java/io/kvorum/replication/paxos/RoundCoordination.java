@@ -123,15 +123,8 @@ final class RoundCoordination {
         return start(looksFirst ? () -> look(() -> attempt(this::reserve)) : this::reserve);
     }
 
-    /**
-     * As {@link #run}, if the first round gets the key's turn from that node; else it yields null, and has written nothing.
-     *
-     * @param looksOnly whether the key will probably stay as it is. A look shows that, and needs no turn
-     */
-    Future<ReadAnswer> runInTurnOf(String home, HybridTimestamp above, boolean looksOnly) {
-        if (looksOnly) {
-            return look();
-        }
+    /** As {@link #run}, if the first round gets the key's turn from that node; else it yields null, and has written nothing. */
+    Future<ReadAnswer> runInTurnOf(String home, HybridTimestamp above) {
         lender = home;
         return run(above, false);
     }
@@ -256,7 +249,7 @@ final class RoundCoordination {
 
     /** A round in a borrowed turn needs every replica that it asks. It has written nothing yet, so it can give up on a silent one. */
     private void checkForSilence(List<String> asked, long untilNanos) {
-        silenceCheck = ports.scheduler().after(Homes.RECHECK_MILLIS, () -> {
+        silenceCheck = ports.scheduler().after(Silence.RECHECK_MILLIS, () -> {
             if (ports.isOver(untilNanos) || asked.stream().anyMatch(ports.replicas()::suspects)) {
                 answer.tryComplete(null);
             } else {

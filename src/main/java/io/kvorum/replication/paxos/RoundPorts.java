@@ -21,4 +21,10 @@ public interface RoundPorts extends VoterPorts {
 
     /** Lets another node coordinate a linearizable read, in turn with the writes that it coordinates. */
     Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos);
+
+    /** Queues at another node for the turn of a key; completes when this node has it. */
+    Future<Void> borrowTurn(String node, String key, long deadlineNanos);
+
+    /** Whether a round of the key runs at another node in a borrowed turn. */
+    Future<Boolean> usesTurn(String node, String key);
 }

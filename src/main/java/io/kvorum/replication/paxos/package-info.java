@@ -2,8 +2,8 @@
  * Conditional writes and linearizable reads, by CASPaxos with hybrid timestamps as ballots. Begin at {@code Paxos}. The steps:
  *
  * <ol>
- *   <li>A request waits for the turn of its key at the first replica that answers ({@code Proposer}, {@code Homes}, {@code
- *       KeyQueues}).
+ *   <li>A request waits for the turn of its key at the first replica that answers ({@code Proposer}, {@code KeyQueues}). Other
+ *       replicas borrow the turn ({@code BorrowedTurns}, {@code LentTurns}), and other nodes forward the request ({@code Homes}).
  *   <li>If it changes nothing and a majority holds the same settled record, it ends without a round.
  *   <li>Prepare: a majority of the key's voters promises a timestamp and tells what it holds ({@code RoundCoordination}, {@code
  *       LocalAcceptor}).

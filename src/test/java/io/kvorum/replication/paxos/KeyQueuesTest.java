@@ -41,18 +41,28 @@ class KeyQueuesTest {
     }
 
     @Test
-    void a_lent_turn_holds_up_requests_until_it_is_given_back_or_runs_out() {
-        assertThat(queues.lend("key", 100) && queues.lend("other", 100)).isTrue();
-        assertThat(queues.lend("key", 100)).isFalse();
-        ask("key", "after it ran out", 1_000);
-        ask("other", "after it came back", 1_000);
+    void other_nodes_take_turns_with_a_long_queue_of_this_one() {
+        queues.inTurn("key", time.nanosIn(1_000), decided -> first.future());
+        List.of("own 1", "own 2", "own 3").forEach(name -> ask("key", name, 1_000));
+        borrowTwice("b");
+        borrowTwice("c");
 
-        queues.takeBack("other");
-        time.advance(99);
-        assertThat(begun).containsExactly("after it came back");
+        first.complete();
+        time.runDue();
 
-        time.advance(1);
-        assertThat(begun).endsWith("after it ran out");
+        assertThat(begun).containsExactly("b", "c", "own 1", "b", "c", "own 2", "own 3");
+    }
+
+    /** The node asks again before its first turn has ended, which is as soon as it could. */
+    private void borrowTwice(String node) {
+        queues.lend("key", time.nanosIn(1_000)).onSuccess(lent -> {
+            begun.add(node);
+            queues.lend("key", time.nanosIn(1_000)).onSuccess(again -> {
+                begun.add(node);
+                queues.takeBack("key");
+            });
+            queues.takeBack("key");
+        });
     }
 
     @Test

@@ -1,0 +1,73 @@
+package io.kvorum.node;
+
+import io.kvorum.bus.NodeBus;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The event loops of a node, and which verticle runs on which. The home loop has the store, the members and all rounds. Each front loop
+ * has an HTTP server and a coordinator of plain requests. Placement is a matter of speed only: every verticle is right on any loop.
+ */
+public final class EventLoops {
+    /** With fewer, a hop between threads costs more than another loop adds. */
+    private static final int LEAST_PROCESSORS = 4;
+
+    /** Beyond this the home loop is the limit. */
+    private static final int MOST_FRONT_LOOPS = 8;
+
+    private final Vertx vertx;
+    private final EventLoopGroup group;
+    private final List<EventExecutor> pool = new ArrayList<>();
+    private final int count;
+    private final int home;
+
+    /** @param count loops that the node is to use; in a smaller pool, some of them are the same */
+    EventLoops(Vertx vertx, int count) {
+        this.vertx = vertx;
+        this.group = ((VertxInternal) vertx).nettyEventLoopGroup();
+        this.count = count;
+        group.forEach(pool::add);
+        this.home = count == 1 ? 0 : pool.indexOf(group.next());
+    }
+
+    /** For a node that has a process of its own. Half of the processors are left to the kernel, the disk, the log and the collector. */
+    public static int suitedTo(int processors) {
+        return processors < LEAST_PROCESSORS ? 1 : 1 + Math.min(MOST_FRONT_LOOPS, processors / 2);
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** The numbers of the front loops; empty when the node has one loop. */
+    List<Integer> fronts() {
+        return IntStream.range(1, count).boxed().toList();
+    }
+
+    /** The numbers of the loops that have an HTTP server. */
+    List<Integer> ofHttp() {
+        return count == 1 ? List.of(NodeBus.HOME_LOOP) : fronts();
+    }
+
+    /**
+     * Deploys a verticle on one of the loops. Vert.x has no option for that. It deals out its loops round-robin, so those before the wanted
+     * one are skipped.
+     */
+    Future<String> deploy(VerticleBase verticle, int loop) {
+        if (count > 1) {
+            EventExecutor before = pool.get(Math.floorMod(home + loop - 1, pool.size()));
+            int skipped = 0;
+            while (skipped < pool.size() && !group.next().equals(before)) {
+                skipped++;
+            }
+        }
+        return vertx.deployVerticle(verticle);
+    }
+}

@@ -1,0 +1,117 @@
+package io.kvorum.node;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.Question;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.peer.FrontLinks;
+import io.kvorum.peer.PeerReplicas;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.Hints;
+import io.kvorum.replication.HomeLoop;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationListener;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Level;
+import io.vertx.core.Future;
+
+/**
+ * Coordinates plain reads and writes on a front loop, so that the home loop only has the store's part of them. A request that needs a
+ * round, or that may have to wait for the start, a level or the clocks, is handed to the home loop as a whole. Used on its front loop.
+ */
+final class FrontService {
+    private final CoordinatorService service;
+    private final HomeLoop home;
+    private final CoordinatorService.Ports ports;
+    private final FrontLinks links;
+    private final Coordinator coordinator;
+
+    /**
+     * Wires a front loop.
+     *
+     * @param service that of the home loop, which has started
+     * @param ports of this loop
+     */
+    FrontService(
+            KvorumConfig config,
+            CoordinatorService service,
+            NodeView view,
+            CoordinatorService.Ports ports,
+            ReplicationListener listener) {
+        this.service = service;
+        this.ports = ports;
+        home = new HomeLoop(service.scheduler(), ports.scheduler());
+        FrontLinks.Known known = new FrontLinks.Known(
+                view::topology, view::lives, service.members().levels()::levels);
+        links = new FrontLinks(
+                service.peers(), home, known, ports.wire(), ports.clock(), ports.scheduler()::soon, ports.entropy());
+        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
+        Replicas replicas = new ClusterReplicas(
+                settings.self(),
+                service.storage().onFrontLoop(ports.bus(), home),
+                new PeerReplicas(service.peers(), links, ports.clock()),
+                key -> home.ask(() -> service.repair().settle(key)));
+        Hints hints =
+                (node, record) -> home.tell(() -> service.repair().redelivery().add(node, record));
+        coordinator = new Coordinator(
+                settings,
+                new ReplicationPorts(replicas, ports.clock(), ports.scheduler(), listener),
+                view::layout,
+                hints,
+                new HomeRounds(service.paxos().proposer(), home),
+                new LargeReads(settings.readBytes()));
+    }
+
+    /** Answers what {@link CoordinatorService#request} answers. */
+    Future<?> request(Question<?> question) {
+        if (question instanceof CoordinatorMessages.Read read) {
+            return read(read);
+        }
+        return question instanceof CoordinatorMessages.Write write ? write(write) : atHome(question);
+    }
+
+    private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
+        ReadRequest request = read.request();
+        if (request.isLinearizable() || !needsNoWait(request.options().level())) {
+            return atHome(read);
+        }
+        return coordinator.read(request).compose(answer -> hasTime() ? Future.succeededFuture(answer) : atHome(read));
+    }
+
+    private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
+        WriteRequest request = write.request();
+        boolean isPlain = !request.needsRounds()
+                && needsNoWait(request.level())
+                && service.members().startup().isOver();
+        return isPlain ? coordinator.write(request) : atHome(write);
+    }
+
+    private boolean needsNoWait(Level level) {
+        service.members().startup().requireOpen();
+        return service.members().levels().isReached(level) && hasTime();
+    }
+
+    /** While most members agree with the node's time, no comparison of clocks is due and no request is refused for the clock. */
+    private boolean hasTime() {
+        return ports.clock().state().hasMajority();
+    }
+
+    private <A> Future<A> atHome(Question<A> question) {
+        return home.ask(() -> service.request(question));
+    }
+
+    /** Reads of large records that wait for memory. Callable from any thread. */
+    int waitingReads() {
+        return coordinator.waitingReads();
+    }
+
+    /** Items that wait to be sent to peers. Callable from any thread. */
+    int waitingForPeers() {
+        return links.waiting();
+    }
+}

@@ -1,0 +1,115 @@
+package io.kvorum.node;
+
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.VertxBus;
+import io.kvorum.cluster.ClusterClock;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.peer.HttpWire;
+import io.kvorum.peer.SigningWire;
+import io.kvorum.peer.Wire;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Names;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.runtime.SystemNames;
+import io.kvorum.runtime.VertxNames;
+import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.tls.NodeCertificates;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import java.lang.management.ManagementFactory;
+import java.util.function.LongSupplier;
+
+/** Opens what a coordinator needs on its event loop: the bus, timers, and connections to the other nodes. Used on that loop. */
+final class LoopPorts implements AutoCloseable {
+    private final Shared shared;
+    private final HttpWire wire;
+    private final LoopDelay delay;
+    private final CoordinatorService.Ports ports;
+
+    /**
+     * What all loops of a node have in common.
+     *
+     * @param clock the machine's
+     * @param readBytes what the reads of large records on one loop may take of the heap at present
+     * @param certificates null without TLS
+     */
+    record Shared(
+            KvorumConfig config,
+            Clock clock,
+            ClusterClock clusterClock,
+            Entropy entropy,
+            MeterRegistry registry,
+            LongSupplier readBytes,
+            AccessControl access,
+            NodeCertificates certificates) {}
+
+    /** @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop */
+    LoopPorts(Context context, int loop, Shared shared) {
+        this.shared = shared;
+        Vertx vertx = context.owner();
+        KvorumConfig config = shared.config();
+        String node = config.node().id();
+        VertxScheduler scheduler = new VertxScheduler(vertx, context, shared.clock());
+        Names names = new VertxNames(new SystemNames("kvorum-names-" + node, scheduler::soon), vertx);
+        wire = NodeOptions.wire(vertx, config, shared.certificates(), names, shared.clock(), scheduler);
+        ports = new CoordinatorService.Ports(
+                new NodeBus(new VertxBus(vertx), node, loop),
+                config.isGuarded() ? guarded(wire) : wire,
+                scheduler,
+                shared.clusterClock(),
+                shared.entropy(),
+                shared.readBytes());
+        delay = new LoopDelay(shared.registry(), scheduler, shared.clock());
+        delay.start();
+        showProcessorTime(shared.registry(), loop == NodeBus.HOME_LOOP ? "home" : "front" + loop);
+    }
+
+    private static void showProcessorTime(MeterRegistry registry, String loop) {
+        FunctionCounter.builder(
+                        "kvorum.loop.cpu",
+                        Thread.currentThread(),
+                        thread ->
+                                Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId())) / 1e9)
+                .description("Processor time of an event loop; one that takes a second a second is full")
+                .baseUnit("seconds")
+                .tag("loop", loop)
+                .register(registry);
+    }
+
+    CoordinatorService.Ports ports() {
+        return ports;
+    }
+
+    /** Others may lack the secret while access.required is false, or where their certificates prove who they are. */
+    private boolean needsSignature(Wire.Reply reply) {
+        return shared.access().goesByCertificates()
+                ? !reply.isCertified()
+                : shared.config().access().required();
+    }
+
+    /** Signs the calls if there is a secret, and notes whom this node still calls. */
+    private Wire guarded(Wire bare) {
+        AccessControl access = shared.access();
+        Wire signing = access.signatures() == null
+                ? bare
+                : new SigningWire(
+                        bare, access.signatures()::own, this::needsSignature, shared.clock(), shared.entropy());
+        return call -> {
+            String receiver = call.headers().get(InternalHeaders.RECEIVER);
+            if (receiver != null) {
+                access.handovers().calls(receiver);
+            }
+            return signing.call(call);
+        };
+    }
+
+    @Override
+    public void close() {
+        delay.stop();
+        wire.close();
+    }
+}

@@ -1,0 +1,208 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
+import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Runs the rounds of a write that has this node's turn of its key. A replica that is not the key's home borrows the turn there first. It
+ * does not forward the write: a forwarded write is stuck when the home freezes, while a wait for the turn can be given up.
+ *
+ * <ul>
+ *   <li>An idle key's turn is borrowed with the round's first step, which costs no call of its own.
+ *   <li>For a busy key, the replica queues at the home.
+ *   <li>A write that will probably change nothing needs no turn. A linearizable read shows whether it does.
+ * </ul>
+ *
+ * <p>Used on the coordinator's loop.
+ */
+final class BorrowedTurns {
+    /** A key that had a round so lately will probably have another one now. */
+    static final long BUSY_MILLIS = 100;
+
+    private final RoundCoordination.Shared shared;
+    private final ReplicationPorts ports;
+    private final Supplier<Layout> layout;
+    private final Silence silence;
+    /** The keys of which a round runs here in a borrowed turn. */
+    private final Set<String> inUse = new HashSet<>();
+
+    /**
+     * What the rounds of one write have in common.
+     *
+     * @param w null for the layout's W
+     * @param above what the first round's timestamp exceeds
+     * @param forwarded whether another node has taken this one for the home. No turn is borrowed then
+     */
+    record Write(
+            String key,
+            Proposal proposal,
+            QuorumLevel w,
+            long deadlineNanos,
+            HybridTimestamp above,
+            boolean forwarded) {}
+
+    BorrowedTurns(RoundCoordination.Shared shared, Supplier<Layout> layout, Silence silence) {
+        this.shared = shared;
+        this.ports = shared.ports();
+        this.layout = layout;
+        this.silence = silence;
+    }
+
+    /** Whether all members know how to lend the turn of a busy key. */
+    boolean isPossible() {
+        return shared.members().levels().isReached(Level.PROMISE_FLOOR);
+    }
+
+    boolean isInUse(String key) {
+        return inUse.contains(key);
+    }
+
+    /** Asks the key's other replicas whether one uses a borrowed turn. Never fails. An earlier build cannot be asked, so it may. */
+    Future<Boolean> isInUseElsewhere(String key) {
+        if (!isPossible()) {
+            return Future.succeededFuture(true);
+        }
+        List<Future<Boolean>> answers = layout.get().ring().replicas(key).nodes().stream()
+                .filter(node -> !node.equals(shared.settings().self()) && !silence.isSilent(node))
+                .map(node -> silence.unlessSilent(node, shared.rounds().usesTurn(node, key))
+                        .map(told -> told.orElse(false))
+                        .otherwise(false))
+                .toList();
+        return Future.all(answers).map(all -> answers.stream().anyMatch(Future::result));
+    }
+
+    /**
+     * Yields the state that a majority holds in the end, with the proposal or without.
+     *
+     * @param own this node's state of the key, as a guess
+     */
+    Future<ReadAnswer> run(Write write, Versioned own) {
+        boolean changes = write.proposal().changes(own.last());
+        boolean busy = ports.clock().wallMillis() - own.promised().millis() < BUSY_MILLIS;
+        List<String> lenders = write.forwarded() ? List.of() : answering(replicasAhead(write.key()), busy);
+        if (lenders.isEmpty()) {
+            return rounds(write).run(write.above(), !changes);
+        }
+        if (changes) {
+            return inTurn(write, lenders, busy);
+        }
+        return read(write, lenders.get(0))
+                .compose(state -> state != null ? Future.succeededFuture(state) : inTurn(write, lenders, busy));
+    }
+
+    /** The replicas that come before this node. A node borrows only from these, so that no two wait for each other. */
+    private List<String> replicasAhead(String key) {
+        List<String> replicas = layout.get().ring().replicas(key).nodes();
+        int own = replicas.indexOf(shared.settings().self());
+        return own > 0 && isPossible() ? replicas.subList(0, own) : List.of();
+    }
+
+    /** The nodes from the first one on that is worth asking. */
+    private List<String> answering(List<String> nodes, boolean busy) {
+        int first = 0;
+        while (first < nodes.size()
+                && (silence.isSilent(nodes.get(first))
+                        || (!busy && ports.replicas().suspects(nodes.get(first))))) {
+            first++;
+        }
+        return nodes.subList(first, nodes.size());
+    }
+
+    /** Yields a state that the write leaves as it is; null when it takes a round to know. */
+    private Future<ReadAnswer> read(Write write, String home) {
+        return rounds(write).look().compose(settled -> {
+            if (settled != null) {
+                return Future.succeededFuture(settled);
+            }
+            long halfTime = ports.nanosIn(ports.millisUntil(write.deadlineNanos()) / 2);
+            return silence.unlessSilent(home, shared.rounds().forwardRead(home, write.key(), halfTime))
+                    .map(told -> told.filter(state ->
+                                    !write.proposal().changes(state.versioned().last()))
+                            .orElse(null))
+                    .otherwiseEmpty();
+        });
+    }
+
+    private Future<ReadAnswer> inTurn(Write write, List<String> candidates, boolean busy) {
+        List<String> lenders = answering(candidates, busy);
+        if (lenders.isEmpty()) {
+            return rounds(write).run(write.above(), false);
+        }
+        String home = lenders.get(0);
+        List<String> others = lenders.subList(1, lenders.size());
+        if (busy) {
+            return queueAt(home, write, others);
+        }
+        return using(write, rounds(write).runInTurnOf(home, write.above())).compose(decided -> {
+            if (decided != null) {
+                return Future.succeededFuture(decided);
+            }
+            return ports.replicas().suspects(home) ? inTurn(write, others, false) : inTurn(write, lenders, true);
+        });
+    }
+
+    /** @param others lend the turn if the home does not */
+    private Future<ReadAnswer> queueAt(String home, Write write, List<String> others) {
+        Future<Void> lent = shared.rounds().borrowTurn(home, write.key(), write.deadlineNanos());
+        return silence.unlessSilent(home, lent.map(home)).transform((lender, failure) -> {
+            if (failure == null && lender.isPresent()) {
+                return using(write, afterWait(write));
+            }
+            if (failure != null && ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
+                return Future.failedFuture(failure);
+            }
+            if (!answering(others, true).isEmpty()) {
+                return inTurn(write, others, true);
+            }
+            long halfTime = ports.nanosIn(ports.millisUntil(write.deadlineNanos()) / 2);
+            return whenUnused(write.key(), halfTime).compose(unused -> afterWait(write));
+        });
+    }
+
+    /** A home that is gone may have lent the turn to a third replica, whose round must not be crossed. */
+    private Future<Void> whenUnused(String key, long untilNanos) {
+        return isInUseElsewhere(key).compose(used -> {
+            if (!used || ports.isOver(untilNanos)) {
+                return Future.succeededFuture();
+            }
+            Promise<Void> due = Promise.promise();
+            ports.scheduler().after(Silence.RECHECK_MILLIS, due::complete);
+            return due.future().compose(now -> whenUnused(key, untilNanos));
+        });
+    }
+
+    /** Runs the rounds above the last one that this node has seen. Other nodes had their turns meanwhile, and their clocks may be ahead of this one. */
+    private Future<ReadAnswer> afterWait(Write write) {
+        return ports.replicas()
+                .look(write.key(), Record.SMALL_BYTES, false, write.deadlineNanos())
+                .andThen((look, failure) -> {
+                    if (failure == null && look.record() != null) {
+                        shared.time().observe(look.record().versioned().latest());
+                    }
+                })
+                .transform(looked -> rounds(write).run(write.above(), false));
+    }
+
+    private Future<ReadAnswer> using(Write write, Future<ReadAnswer> rounds) {
+        inUse.add(write.key());
+        return rounds.andThen(ended -> inUse.remove(write.key()));
+    }
+
+    private RoundCoordination rounds(Write write) {
+        return new RoundCoordination(write.key(), write.proposal(), write.w(), write.deadlineNanos(), shared);
+    }
+}

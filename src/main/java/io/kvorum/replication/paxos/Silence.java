@@ -1,0 +1,64 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.replication.ReplicationPorts;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when the rounds of a busy key stop waiting for another node. Rounds that go on without it may cross its own, so a single
+ * suspicion is not enough: after a pause of this node, every peer looks silent until the answers have been read. Used on the
+ * coordinator's loop.
+ */
+final class Silence {
+    /** How often a waiting request asks again whether a node is suspected. */
+    static final long RECHECK_MILLIS = 20;
+
+    private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+    private final ReplicationPorts ports;
+    private final Map<String, Long> suspectedSinceNanos = new HashMap<>();
+
+    Silence(ReplicationPorts ports) {
+        this.ports = ports;
+    }
+
+    /** Whether the node is down, or has been suspected at every check for a while. */
+    boolean isSilent(String node) {
+        if (!ports.replicas().admits(node) || !ports.replicas().suspects(node)) {
+            suspectedSinceNanos.remove(node);
+            return !ports.replicas().admits(node);
+        }
+        long now = ports.clock().nanoTime();
+        return now - suspectedSinceNanos.computeIfAbsent(node, first -> now) >= CONFIRM_NANOS;
+    }
+
+    /**
+     * Waits for a call that may take long at a healthy node, and probes the node meanwhile.
+     *
+     * @return empty when the node has fallen silent
+     */
+    <T> Future<Optional<T>> unlessSilent(String node, Future<T> call) {
+        Promise<Optional<T>> result = Promise.promise();
+        call.onComplete(answer -> result.tryComplete(Optional.of(answer)), result::tryFail);
+        recheck(node, result);
+        return result.future();
+    }
+
+    private <T> void recheck(String node, Promise<Optional<T>> result) {
+        ports.scheduler().after(RECHECK_MILLIS, () -> {
+            if (result.future().isComplete()) {
+                return;
+            }
+            if (isSilent(node)) {
+                result.complete(Optional.empty());
+            } else {
+                ports.replicas().probe(node);
+                recheck(node, result);
+            }
+        });
+    }
+}

@@ -1,0 +1,161 @@
+package io.kvorum.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.replication.HomeLoop;
+import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.ring.Placement;
+import io.kvorum.testing.ForgottenLevels;
+import io.kvorum.testing.ForgottenLives;
+import io.kvorum.testing.Rings;
+import io.kvorum.testing.SeededEntropy;
+import io.kvorum.testing.Versions;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The test runs the home loop and the front loop by hand, so it sees what waits for the home loop. */
+class FrontLinksTest {
+    private static final Member SELF = new Member("node1", "localhost:1");
+    private static final Member OTHER = new Member("node2", "localhost:2");
+
+    private final VirtualTime home = new VirtualTime();
+    private final VirtualTime front = new VirtualTime();
+    private final SeededEntropy entropy = new SeededEntropy(1);
+    private final Topology own = Topology.initial(List.of(SELF, OTHER));
+    private Future<Void> saving = Future.succeededFuture();
+    private final Membership membership = new Membership(own, Rings.USUAL, 8, saved -> saving);
+    private final IncarnationWatch incarnations = new IncarnationWatch(
+            SELF.id(),
+            own,
+            Lives.of(Life.first(entropy)),
+            Rings.USUAL,
+            new ForgottenLives(),
+            entropy,
+            new ReadGate(SELF.id()),
+            known -> {});
+    private final LevelWatch levels = ForgottenLevels.watch(SELF.id(), own);
+    private final Peers peers = new Peers(
+            this::answered,
+            new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000),
+            membership,
+            incarnations,
+            levels,
+            home.clock(),
+            Runnable::run,
+            entropy);
+    private final PeerReplicas replicas = new PeerReplicas(
+            peers,
+            new FrontLinks(
+                    peers,
+                    new HomeLoop(home.scheduler()::after, front.scheduler()::after),
+                    new FrontLinks.Known(membership::topology, incarnations::lives, levels::levels),
+                    this::answered,
+                    home.clock(),
+                    Runnable::run,
+                    entropy),
+            home.clock());
+
+    private Topology theirs = own;
+    private Lives theirLives = Lives.of(Life.first(entropy));
+    private boolean isUp = true;
+
+    private record Reply(int status, Map<String, String> headers, Buffer body) implements Wire.Reply {
+        @Override
+        public String header(String name) {
+            return headers.get(name);
+        }
+    }
+
+    private Future<Wire.Reply> answered(Wire.Call call) {
+        if (!isUp) {
+            return Future.failedFuture(new IOException("connection reset"));
+        }
+        Map<String, String> headers = new HashMap<>();
+        headers.put(InternalHeaders.NODE, OTHER.id());
+        headers.put(InternalHeaders.EPOCH, Long.toString(theirs.epoch()));
+        headers.put(InternalHeaders.TOPOLOGY, theirs.digest());
+        headers.put(InternalHeaders.LIFE, theirLives.ownText());
+        headers.put(InternalHeaders.KNOWS, incarnations.lives().ownText());
+        headers.put(InternalHeaders.LEVEL, levels.levels().ownText());
+        Buffer body = call.path().equals("/internal/replicate")
+                ? Buffer.buffer("{\"ok\":true}\n")
+                : Buffer.buffer(theirs.toJson());
+        return Future.succeededFuture(new Reply(200, headers, body));
+    }
+
+    private Future<Void> store() {
+        return replicas.store(OTHER.id(), Versions.first("k", "node1@1", 1, "v"), home.nanosIn(1_000));
+    }
+
+    private void runBothLoops() {
+        home.runDue();
+        front.runDue();
+    }
+
+    @BeforeEach
+    void meet() {
+        for (int i = 0; i < 3; i++) {
+            store();
+            runBothLoops();
+        }
+    }
+
+    @Test
+    void an_answer_without_news_does_not_wait_for_the_home_loop() {
+        assertThat(store().succeeded()).isTrue();
+        assertThat(home.timers()).isZero();
+    }
+
+    @Test
+    void an_ack_under_a_newer_member_list_counts_only_when_that_list_is_in_force() {
+        Promise<Void> saved = Promise.promise();
+        saving = saved.future();
+        theirs = own.join(new Member("node3", "localhost:3"));
+
+        Future<Void> stored = store();
+        runBothLoops();
+        assertThat(stored.isComplete()).isFalse();
+
+        saved.complete();
+        runBothLoops();
+        assertThat(stored.succeeded()).isTrue();
+        assertThat(membership.topology()).isEqualTo(theirs);
+    }
+
+    @Test
+    void an_ack_of_a_node_that_has_started_again_counts_only_when_the_home_loop_knows_that() {
+        theirLives = theirLives.startedAgain(entropy);
+
+        Future<Void> stored = store();
+        assertThat(stored.isComplete()).isFalse();
+        runBothLoops();
+
+        assertThat(stored.succeeded()).isTrue();
+        assertThat(incarnations.lives().knownText(OTHER.id())).isEqualTo(theirLives.ownText());
+    }
+
+    @Test
+    void a_peer_that_fails_a_front_loop_is_down_for_the_whole_node() {
+        isUp = false;
+
+        assertThat(store().failed()).isTrue();
+
+        assertThat(peers.reachable(OTHER.id())).isFalse();
+    }
+}
