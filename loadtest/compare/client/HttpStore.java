@@ -44,7 +44,7 @@ public final class HttpStore implements Store {
             case PUT -> send(request(HttpMethod.PUT, url), body);
             case CREATE -> send(request(HttpMethod.PUT, url).putHeader("If-None-Match", "*"), body);
             case REPLACE -> send(request(HttpMethod.PUT, url).putHeader("If-Match", "*"), body);
-            case ADD -> send(request(HttpMethod.PATCH, url + "?add=1"), "");
+            case ADD, ADD_TO_ONE -> send(request(HttpMethod.PATCH, url + "?add=1"), "");
             case DELETE -> send(request(HttpMethod.DELETE, url), "");
         };
     }

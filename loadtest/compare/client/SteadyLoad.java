@@ -46,7 +46,11 @@ final class SteadyLoad {
         for (int sent = 0; sent < seconds * perSecond; sent++) {
             LockSupport.parkNanos(beganNanos + TimeUnit.SECONDS.toNanos(sent) / perSecond - System.nanoTime());
             Store.Op op = ops.get(sent % ops.size());
-            int number = op == Store.Op.CREATE ? sent : 1 + ThreadLocalRandom.current().nextInt(keys);
+            int number = switch (op) {
+                case CREATE -> sent;
+                case ADD_TO_ONE -> 1;
+                default -> 1 + ThreadLocalRandom.current().nextInt(keys);
+            };
             writes.add(write(op, Loads.key(prefixes.get(sent % ops.size()), number)));
         }
         // Formatting would take the processor from the writes that are still under way.

@@ -10,6 +10,8 @@ interface Store extends AutoCloseable {
         /** A PUT on the condition that the key has a value. */
         REPLACE,
         ADD,
+        /** An add to the one key that all such calls share. */
+        ADD_TO_ONE,
         DELETE
     }
 

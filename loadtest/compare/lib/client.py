@@ -11,8 +11,9 @@ from typing import Any
 from fill import fill
 from generators import answer_of, tell
 from machine import ended, run_client, start_client
-from measure import load_of, median, settle
+from measure import load_of, median
 from report import progress, table
+from settling import settle
 from subjects import Kvorum3
 from turns import OPS, in_turns, ratios_of
 
@@ -30,12 +31,12 @@ def run(context: Any) -> None:
     with context.started(Kvorum3) as by_wrk:
         classes = compile_client(options.jar, context.stage.directory("client"))
         fill(by_wrk, options.keys, options.value_bytes, 256)
-        settle(by_wrk, options)
+        settle(by_wrk, OPS, options)
         loads = [(load_of(options, op, calls), load_of(options, op, WRK_CONNECTIONS)) for op in OPS for calls in CALLS]
         # wrk asks one node. Where the nodes share their processors, three that coordinate cost more than one.
-        for endpoints in (1, by_wrk.nodes):
+        for endpoints in (by_wrk.nodes, 1):
             with java_client(by_wrk, endpoints, classes) as by_java:
-                settle(by_java, options)
+                settle(by_java, OPS, options)
                 cells += [{**in_turns((by_java, by_wrk), both, options), "endpoints": endpoints} for both in loads]
             context.save({"cells": cells})
     show(cells)

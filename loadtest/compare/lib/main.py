@@ -14,6 +14,7 @@ from pathlib import Path
 import builds
 import client
 import conditional
+import cores
 import features
 import growth
 import heap
@@ -49,6 +50,7 @@ MODES = {
     "turns": turns,
     "client": client,
     "own-clients": own_clients,
+    "cores": cores,
     "features": features,
     "conditional": conditional,
     "watch": watch,
@@ -127,7 +129,7 @@ def parser():
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, rate, turns, own-clients and stall measure (default: all they can)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, rate, turns, own-clients, stall and cores measure (default: all they can)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
@@ -146,6 +148,7 @@ def parser():
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of the node in memory (default: 1024)")
+    add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar)")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory; memory: none)")
@@ -176,6 +179,7 @@ DEFAULTS = {
     "soak_seconds": 60,
     "minutes": 12,
     "memory_mib": 1024,
+    "loops": [1, 3],
     "baseline": None,
     "parts": list(security.PARTS),
     "java_opts": None,
@@ -210,8 +214,8 @@ def options_of(arguments):
     measurable = [kind.name for kind in kinds]
     if measurable and not set(measurable) & set(options.subjects):
         root.error(f"{options.mode} measures {', '.join(measurable)}: name one of them among the --subjects")
-    if options.mode == "security" and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
-        root.error("security measures Kvorum: name kvorum-1 or kvorum-3 among the --subjects")
+    if options.mode in ("security", "cores") and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
+        root.error(f"{options.mode} measures Kvorum: name kvorum-1 or kvorum-3 among the --subjects")
     return options
 
 

@@ -1,20 +1,18 @@
 """Three nodes of Kvorum, etcd and Cassandra, each loaded by its own client. In turns, with ratios."""
 
 import contextlib
-import os
 import statistics
 import time
-import types
 from collections.abc import Iterator
 from typing import Any
 
-import builds
 from cassandra import Cassandra3
 from client import compile_client, java_client, running
 from fill import fill
 from machine import Window
-from measure import load_of, measure_once, median, warm
+from measure import load_of, measure_once, median
 from report import progress, table
+from settling import compiling, processes_of, settle
 from subjects import Etcd3, Kvorum3
 
 # The ratios are those of the first to each of the others.
@@ -37,7 +35,7 @@ def run(context: Any) -> None:
         subjects = [clients.enter_context(by_own_client(store)) for store in stores]
         for subject in subjects:
             fill(subject, options.keys, options.value_bytes, CALLS)
-            settle(subject, options)
+            settle(subject, OPS, options)
         for op in OPS:
             rounds = [one_round(subjects, op, number, options) for number in range(options.rounds)]
             cells += [{"subject": kind.name, "op": op, "rounds": [each[i] for each in rounds]} for i, kind in enumerate(kinds)]
@@ -57,48 +55,6 @@ def by_own_client(store: Any) -> Iterator[Any]:
             yield store
     else:
         yield store
-
-
-def processes_of(subject: Any) -> Any:
-    """Its servers and a client that keeps running, as builds.py takes them."""
-    return types.SimpleNamespace(servers=[*subject.servers, *([subject.generator] if subject.load == "java" else [])])
-
-
-@contextlib.contextmanager
-def compilers_first(processes: Any) -> Iterator[None]:
-    """Among hundreds of busy threads a compiler would get so little time that it seems to rest."""
-    builds.favour_compilers([processes])
-    yield
-    # Only root may take that back. For anybody else the servers and their client stay equal among themselves.
-    for thread in builds.threads(processes):
-        with contextlib.suppress(OSError):
-            os.setpriority(os.PRIO_PROCESS, int(thread.name), 0)
-
-
-def settle(subject: Any, options: Any) -> None:
-    """Sends all kinds of request until the compilers rest, for at most as long as other modes settle."""
-    processes = processes_of(subject)
-    deadline = time.monotonic() + options.settle * subject.nodes * len(OPS)
-    with compilers_first(processes) if subject.load == "java" else contextlib.nullcontext():
-        while True:
-            with compiling(processes) as found:
-                for op in OPS:
-                    warm(subject, load_of(options, op, CALLS), options.warmup)
-            progress(f"{subject.name}: compilers take {found['compiling_percent']:.0f}%")
-            if found["compiling_percent"] < 100 * builds.COMPILING:
-                return
-            if time.monotonic() > deadline:
-                progress(f"{subject.name}: the compilers do not rest yet, so its figures are too low: raise --settle")
-                return
-
-
-@contextlib.contextmanager
-def compiling(processes: Any) -> Iterator[dict[str, float]]:
-    """After the block, the share of their processor time that went to compilers."""
-    compiled, used = builds.compiling_seconds(processes), builds.all_seconds(processes)
-    found: dict[str, float] = {}
-    yield found
-    found["compiling_percent"] = 100 * (builds.compiling_seconds(processes) - compiled) / (builds.all_seconds(processes) - used)
 
 
 def await_idle(servers: list[Any]) -> None:

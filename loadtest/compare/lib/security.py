@@ -5,6 +5,7 @@ from typing import Any
 
 import builds
 import handshakes
+import reconnect
 import turns
 from fill import fill
 from measure import load_of
@@ -12,7 +13,7 @@ from report import table
 from secured import secured
 from subjects import Kvorum1, Kvorum3
 
-PARTS = ("tls", "tokens", "handshakes")
+PARTS = ("tls", "tokens", "handshakes", "reconnect")
 # A host that withholds a tenth of the processor time takes a third of the requests, and only from the one whose turn it is.
 MOST_STOLEN_PERCENT = 2
 # What is set beside what, by the number of nodes. A control differs in nothing, and shows what the noise is worth.
@@ -42,6 +43,11 @@ def run(context: Any) -> None:
             result["handshakes"] = handshakes.measure(plain, encrypted, options)
         context.save(result)
         handshakes.show(result["handshakes"])
+    if "reconnect" in options.parts:
+        with context.started(secured(Kvorum1, "tls+tokens")) as node:
+            result["reconnect"] = reconnect.measure(node, options)
+        context.save(result)
+        reconnect.show(result["reconnect"])
 
 
 def rates(context: Any, kind: Any) -> list[dict[str, Any]]:

@@ -3,6 +3,8 @@
 import contextlib
 import dataclasses
 import itertools
+import json
+import os
 import signal
 import time
 from collections.abc import Iterator
@@ -12,22 +14,27 @@ from cassandra import Cassandra3
 from client import compile_client, java_command, running
 from fill import fill
 from generators import RUNS, answer_of, tell
+from machine import Failure
 from measure import median, spread
 from report import progress, table
 from subjects import Etcd3, Kvorum3, Kvorum5
 
 SUBJECTS = (Kvorum3, Kvorum5, Etcd3, Cassandra3)
-# Freezes come first, because a node that was killed comes back with a cold JVM.
+# Freezes come first, because a node that was killed comes back with a cold JVM and is warmed up only briefly.
 FAULTS = ("frozen", "killed")
-# Writes a second of each kind.
-RATE = 100
+# Writes a second of each kind. At this rate each travels alone, and two slow cores take no more.
+RATE = 40
 # Enough that the victim is the first replica of many, and that two writes seldom meet in one key.
 KEYS = 1000
 SECONDS_BEFORE = 2
 SECONDS_AFTER = 3
 # DELETE finds the values of PUT. No plain write shares a key with a conditional one, which would reserve it.
 PREFIXES = {"PUT": "plain-", "CREATE": "new{run}-", "REPLACE": "existing-", "ADD": "counter-", "DELETE": "plain-"}
-TITLES = {"CREATE": "conditional PUT, new key", "REPLACE": "conditional PUT, existing key", "ADD": "add"}
+# All of these go to one key, whose first replica is the victim.
+BUSY = "ADD_TO_ONE"
+TITLES = {"CREATE": "conditional PUT, new key", "REPLACE": "conditional PUT, existing key", "ADD": "add", BUSY: "add, busy key"}
+# A machine that is warm and has room for the load answers every write of a slice sooner.
+WARM_MS = 50
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,7 +43,8 @@ class Writer:
 
     name: str
     process: Any
-    ops: tuple[str, ...] = ("PUT",)
+    # For each kind, the prefix of its keys.
+    prefixes: dict[str, str]
 
 
 class Write(NamedTuple):
@@ -52,9 +60,9 @@ def run(context: Any) -> None:
     options = context.options
     cells: list[dict[str, Any]] = []
     for kind in (kind for kind in SUBJECTS if kind.name in options.subjects):
-        with context.started(kind) as subject, writers_of(subject) as writers:
+        with quick_compiler_only(), context.started(kind) as subject, writers_of(subject) as writers:
             progress(f"{subject.name}: warming up")
-            warm_up(writers, options)
+            warm_up(subject, writers, options.settle * subject.nodes)
             roles = ("leader", "follower") if kind is Etcd3 else ("node",)
             for fault, role in itertools.product(FAULTS, roles):
                 cells += cells_of(subject, writers, fault, role)
@@ -63,9 +71,21 @@ def run(context: Any) -> None:
 
 
 @contextlib.contextmanager
+def quick_compiler_only() -> Iterator[None]:
+    """For every JVM that starts meanwhile. At this rate C2 would compile for many minutes, and on a small machine that is the stall."""
+    before = os.environ.get("JAVA_TOOL_OPTIONS", "")
+    os.environ["JAVA_TOOL_OPTIONS"] = f"{before} -XX:TieredStopAtLevel=1"
+    try:
+        yield
+    finally:
+        os.environ["JAVA_TOOL_OPTIONS"] = before
+
+
+@contextlib.contextmanager
 def writers_of(subject: Any) -> Iterator[list[Writer]]:
     """One that leaves out the victim, which is the last node, and the store's own client with all nodes."""
-    ops: tuple[str, ...] = ("PUT",)
+    plain = {"PUT": PREFIXES["PUT"]}
+    prefixes = plain
     if isinstance(subject, Cassandra3):
         commands = [subject.driver_command(endpoints) for endpoints in (subject.nodes - 1, subject.nodes)]
     elif subject.load == "etcd":
@@ -76,24 +96,35 @@ def writers_of(subject: Any) -> Iterator[list[Writer]]:
         classes = compile_client(subject.options.jar, subject.stage.directory("client"))
         mains = (("HttpStore", subject.nodes - 1), ("KvorumStore", subject.nodes))
         commands = [java_command(subject, main, endpoints, classes) for main, endpoints in mains]
-        ops = tuple(PREFIXES)
+        prefixes = {**PREFIXES, BUSY: prefix_at_victim(subject)}
     with running(commands[0]) as others, running(commands[1]) as own:
-        yield [Writer("other nodes", others, ops), Writer("all nodes", own)]
+        yield [Writer("other nodes", others, prefixes), Writer("all nodes", own, plain)]
 
 
-def warm_up(writers: list[Writer], options: Any) -> None:
-    """Slowly at first, because an open loop would bury JVMs that still load their classes."""
-    for rate, seconds in ((RATE // 10, SECONDS_BEFORE), (RATE, max(1, options.settle // 2))):
-        begin(writers, rate, seconds, options.value_bytes)
-        for writer in writers:
-            answer_of(writer.process)
+def prefix_at_victim(subject: Any) -> str:
+    for prefix in (f"busy{number}-" for number in range(KEYS)):
+        owners = json.loads(subject.ask(f"{subject.url}/cluster/owners/{prefix}{1:010d}"))
+        if owners["owners"][0]["id"] == subject.node(subject.nodes - 1):
+            return prefix
+    raise Failure(f"{subject.name}: the last node is the first replica of no key")
+
+
+def warm_up(subject: Any, writers: list[Writer], most_seconds: int) -> None:
+    """Slowly at first, because an open loop would bury JVMs that still load their classes. Then until no write is slow."""
+    deadline = time.monotonic() + most_seconds
+    for rate in itertools.chain((RATE // 8, RATE // 2), itertools.repeat(RATE)):
+        begin(writers, rate, SECONDS_AFTER, subject.options.value_bytes)
+        longest = longest_ms([Write(*write) for writer in writers for write in answer_of(writer.process)["writes"]]) or 0
+        progress(f"{subject.name}: the longest write takes {longest:.0f} ms")
+        if rate == RATE and (longest < WARM_MS or time.monotonic() > deadline):
+            return
 
 
 def begin(writers: list[Writer], rate: int, seconds: int, value_bytes: int) -> None:
     for writer in writers:
-        prefixes = ",".join(PREFIXES[op] for op in writer.ops).format(run=next(RUNS))
+        prefixes = ",".join(writer.prefixes.values()).format(run=next(RUNS))
         keys = {"prefixes": prefixes, "keys": KEYS, "bytes": value_bytes}
-        tell(writer.process, "steady", ops=",".join(writer.ops), rate=rate, seconds=seconds, **keys)
+        tell(writer.process, "steady", ops=",".join(writer.prefixes), rate=rate, seconds=seconds, **keys)
 
 
 def cells_of(subject: Any, writers: list[Writer], fault: str, role: str) -> list[dict[str, Any]]:
@@ -127,10 +158,12 @@ def trial(subject: Any, writers: list[Writer], fault: str) -> dict[tuple[str, st
         victim.kill()
         victim.start()
     subject.await_ready()
+    if fault == "killed":
+        warm_up(subject, writers, subject.options.settle)
     return {
         (writer.name, op): figures_of([write for write in writes if write.op == op], struck)
         for writer, writes in zip(writers, seen, strict=True)
-        for op in writer.ops
+        for op in writer.prefixes
     }
 
 

@@ -1,0 +1,56 @@
+"""Loads a store and its client until their JIT compilers rest. On a slow machine that takes three nodes some minutes."""
+
+import contextlib
+import os
+import time
+import types
+from collections.abc import Iterator
+from typing import Any
+
+import builds
+from measure import load_of, warm
+from report import progress
+
+CALLS = 64
+
+
+def processes_of(subject: Any) -> Any:
+    """Its servers and a client that keeps running, as builds.py takes them."""
+    return types.SimpleNamespace(servers=[*subject.servers, *([subject.generator] if subject.load == "java" else [])])
+
+
+@contextlib.contextmanager
+def compilers_first(processes: Any) -> Iterator[None]:
+    """Among hundreds of busy threads a compiler would get so little time that it seems to rest."""
+    builds.favour_compilers([processes])
+    yield
+    # Only root may take that back. For anybody else the servers and their client stay equal among themselves.
+    for thread in builds.threads(processes):
+        with contextlib.suppress(OSError):
+            os.setpriority(os.PRIO_PROCESS, int(thread.name), 0)
+
+
+def settle(subject: Any, ops: tuple[str, ...], options: Any) -> None:
+    """Sends all kinds of request until the compilers rest, for at most as long as other modes settle."""
+    processes = processes_of(subject)
+    deadline = time.monotonic() + options.settle * subject.nodes * len(ops)
+    with compilers_first(processes) if subject.load != "etcd" else contextlib.nullcontext():
+        while True:
+            with compiling(processes) as found:
+                for op in ops:
+                    warm(subject, load_of(options, op, CALLS), options.warmup)
+            progress(f"{subject.name}: compilers take {found['compiling_percent']:.0f}%")
+            if found["compiling_percent"] < 100 * builds.COMPILING:
+                return
+            if time.monotonic() > deadline:
+                progress(f"{subject.name}: the compilers do not rest yet, so its figures are too low: raise --settle")
+                return
+
+
+@contextlib.contextmanager
+def compiling(processes: Any) -> Iterator[dict[str, float]]:
+    """After the block, the share of their processor time that went to compilers."""
+    compiled, used = builds.compiling_seconds(processes), builds.all_seconds(processes)
+    found: dict[str, float] = {}
+    yield found
+    found["compiling_percent"] = 100 * (builds.compiling_seconds(processes) - compiled) / (builds.all_seconds(processes) - used)
