@@ -12,7 +12,9 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
@@ -34,12 +36,16 @@ final class Handshake extends ChannelDuplexHandler {
     private final InetAddress from;
     private final Supplier<Credentials> credentials;
     private final Scheduler scheduler;
+    /** What has come, and waits for its turn. */
+    private final Queue<ByteBuf> unread = new ArrayDeque<>();
+
     private ChannelHandlerContext context;
     private Handshakes.Place place;
     private Scheduler.Cancellable alarm;
     private SslHandler tls;
     private long bytes;
     private boolean ended;
+    private boolean admitted;
 
     Handshake(TlsPort port, InetAddress from, Supplier<Credentials> credentials, Scheduler scheduler) {
         this.port = port;
@@ -61,23 +67,39 @@ final class Handshake extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext read, Object message) {
         ByteBuf arrived = (ByteBuf) message;
-        if (ended || !arrived.isReadable()) {
+        if ((ended && !admitted) || !arrived.isReadable()) {
             arrived.release();
             return;
         }
-        if (tls == null && arrived.getByte(arrived.readerIndex()) != HELLO) {
+        if (bytes == 0 && arrived.getByte(arrived.readerIndex()) != HELLO) {
             end();
             read.pipeline().remove(this);
-        } else {
-            if (tls == null) {
-                beginTls();
-            }
-            bytes += arrived.readableBytes();
-            if (bytes > MOST_BYTES) {
-                read.channel().config().setAutoRead(false);
-            }
+            read.fireChannelRead(arrived);
+            return;
         }
-        read.fireChannelRead(arrived);
+        bytes += arrived.readableBytes();
+        if (bytes > MOST_BYTES) {
+            read.channel().config().setAutoRead(false);
+        }
+        if (unread.isEmpty()) {
+            // The engine does the key exchange as it reads, on this loop. So even reading waits for its turn.
+            place.compute(() -> context.executor().execute(this::feed));
+        }
+        unread.add(arrived);
+    }
+
+    /** Hands to the engine what has come. */
+    private void feed() {
+        if (unread.isEmpty()) {
+            return;
+        }
+        if (tls == null) {
+            beginTls();
+        }
+        while (!unread.isEmpty()) {
+            context.fireChannelRead(unread.remove());
+        }
+        context.fireChannelReadComplete();
     }
 
     /** During a handshake Netty asks for more even when reading is paused. */
@@ -91,8 +113,18 @@ final class Handshake extends ChannelDuplexHandler {
     /** No refusal: balancers open a connection just to see that they can. */
     @Override
     public void channelInactive(ChannelHandlerContext closed) {
+        if (tls != null) {
+            // It may be the alert that says why the caller has left.
+            feed();
+        }
         end();
+        dropUnread();
         closed.fireChannelInactive();
+    }
+
+    private void dropUnread() {
+        unread.forEach(ByteBuf::release);
+        unread.clear();
     }
 
     private void beginTls() {
@@ -158,13 +190,23 @@ final class Handshake extends ChannelDuplexHandler {
         }
         state.attachTo(context.channel());
         port.succeeded();
-        context.pipeline().remove(this);
-        context.channel().config().setAutoRead(true);
+        admitted = true;
+        // Not at once: the engine is in the middle of a read.
+        context.executor().execute(this::leavePipeline);
+    }
+
+    private void leavePipeline() {
+        feed();
+        if (!context.isRemoved()) {
+            context.pipeline().remove(this);
+            context.channel().config().setAutoRead(true);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
     private void refuse(TlsPort.Refusal refusal, String why) {
         if (end()) {
+            dropUnread();
             port.refused(from, refusal, why);
             // Not at once: the engine has yet to send the alert that tells the caller why.
             context.executor().execute(() -> context.close());

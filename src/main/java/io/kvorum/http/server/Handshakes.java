@@ -1,6 +1,7 @@
 package io.kvorum.http.server;
 
 import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ final class Handshakes {
         while (freeSteps > 0 && !waiting.isEmpty()) {
             String source = waiting.keySet().iterator().next();
             Queue<Place> places = waiting.remove(source);
-            Runnable task = places.remove().task;
+            Runnable task = places.remove().tasks.remove();
             if (!places.isEmpty()) {
                 waiting.put(source, places);
             }
@@ -83,7 +84,7 @@ final class Handshakes {
         private final String source;
         private final long number;
         private final Runnable displaced;
-        private Runnable task;
+        private final Queue<Runnable> tasks = new ArrayDeque<>(2);
         private boolean left;
 
         private Place(String source, long number, Runnable displaced) {
@@ -92,10 +93,10 @@ final class Handshakes {
             this.displaced = displaced;
         }
 
-        /** Has the next step done, after the one before has ended. The oldest of a source goes first, lest all be half done when time is up. */
+        /** Has a step done. The oldest of a source goes first, lest all be half done when time is up. */
         void compute(Runnable step) {
             if (!left) {
-                task = step;
+                tasks.add(step);
                 waiting.computeIfAbsent(
                                 source, first -> new PriorityQueue<>(Comparator.comparingLong(place -> place.number)))
                         .add(this);
@@ -115,8 +116,10 @@ final class Handshakes {
 
         private void removeFrom(Map<String, ? extends Collection<Place>> sources) {
             Collection<Place> places = sources.get(source);
-            if (places != null && places.remove(this) && places.isEmpty()) {
-                sources.remove(source);
+            while (places != null && places.remove(this)) {
+                if (places.isEmpty()) {
+                    sources.remove(source);
+                }
             }
         }
     }

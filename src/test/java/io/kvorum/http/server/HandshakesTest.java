@@ -48,6 +48,21 @@ class HandshakesTest {
     }
 
     @Test
+    void two_steps_of_one_handshake_both_run_unless_it_has_left() {
+        compute("a1");
+        compute("a2").compute(() -> events.add("a2 again"));
+        Handshakes.Place left = compute("a3");
+        left.compute(() -> events.add("a3 again"));
+        left.leave();
+
+        while (!running.isEmpty()) {
+            running.remove().complete();
+        }
+
+        assertThat(events).containsExactly("a1", "a2", "a2 again");
+    }
+
+    @Test
     void the_source_with_most_gives_way_and_of_equals_the_oldest() {
         List.of("z1", "a1", "a2", "b1", "c1", "d1", "e1").forEach(this::begin);
 
