@@ -3,9 +3,9 @@ package io.kvorum.node;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
+import io.kvorum.bus.VertxBus;
 import io.kvorum.replication.ReplicationListener;
+import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -16,6 +16,7 @@ final class FrontVerticle extends VerticleBase {
     private final NodeView view;
     private final ReplicationListener listener;
     private LoopPorts loop;
+    private NodeBus home;
     private Bus.Registration requests;
     /** Null until the home loop's coordinator has begun. */
     private volatile FrontService service;
@@ -31,21 +32,24 @@ final class FrontVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         loop = new LoopPorts(context, number, shared);
+        home = new NodeBus(new VertxBus(vertx), shared.config().node().id());
         requests = loop.ports().bus().serve(NodeBus.Part.REQUESTS, this::request);
         return Future.succeededFuture();
     }
 
     /** Coordinates from now on. To be called on the home loop, before the node takes clients' requests. */
-    void begin(CoordinatorService home) {
-        service = new FrontService(shared.config(), home, view, loop.ports(), listener);
+    void begin(CoordinatorService ofHome) {
+        service = new FrontService(shared.config(), ofHome, view, loop.ports(), listener);
     }
 
     private Future<?> request(Question<?> question) {
         FrontService begun = service;
-        if (begun == null) {
-            throw new KvorumException(FailureCode.NOT_READY, "The node is starting, and has not found its cluster yet");
-        }
-        return begun.request(question);
+        // Until then the home loop answers, which can tell what the node is waiting for.
+        return begun == null
+                ? home.ask(
+                        question,
+                        RequestRules.waitMillis(shared.config().quorum().maxTimeoutMs()))
+                : begun.request(question);
     }
 
     /** Callable from any thread after {@link #begin}. */
