@@ -45,7 +45,7 @@ final class FrontService {
             ReplicationListener listener) {
         this.service = service;
         this.ports = ports;
-        home = new HomeLoop(service.scheduler(), ports.scheduler());
+        home = new HomeLoop(service.scheduler()::soon, ports.scheduler()::soon);
         FrontLinks.Known known = new FrontLinks.Known(
                 view::topology, view::lives, service.members().levels()::levels);
         links = new FrontLinks(

@@ -25,6 +25,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +78,8 @@ class OwnStorageTest {
     @Test
     void write_of_a_front_loop_waits_for_the_new_actor_that_the_home_loop_has_asked_for() {
         VirtualTime time = new VirtualTime();
-        OwnStorage front = storage.onFrontLoop(bus, new HomeLoop(time.scheduler()::after, time.scheduler()::after));
+        Consumer<Runnable> later = task -> time.scheduler().after(0, task);
+        OwnStorage front = storage.onFrontLoop(bus, new HomeLoop(later, later));
         storage.renewActor();
 
         front.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));

@@ -63,7 +63,8 @@ class FrontLinksTest {
             peers,
             new FrontLinks(
                     peers,
-                    new HomeLoop(home.scheduler()::after, front.scheduler()::after),
+                    new HomeLoop(task -> home.scheduler().after(0, task), task -> front.scheduler()
+                            .after(0, task)),
                     new FrontLinks.Known(membership::topology, incarnations::lives, levels::levels),
                     this::answered,
                     home.clock(),
