@@ -6,6 +6,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.transfer.ReadGate;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -70,6 +71,10 @@ public final class ServingCheck {
             throw readGate.isConfirmed()
                     ? refusal("receiving", "The node is still receiving key ranges")
                     : refusal("unconfirmed", "The node waits to hear from a member whether it holds all its data");
+        }
+        // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
+        if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
+            throw refusal("unreached", "The node reaches no other member yet. If that lasts, look for them in its log");
         }
         long missing = reached.stream()
                 .filter(member -> !member.equals(self) && !pingedBy.contains(member))

@@ -274,6 +274,8 @@ class ClusterRoutesTest {
         assertProblem(starting, 503, "not_ready");
         assertThat(starting.json().getString("stage")).isEqualTo("starting");
         api.status = HealthSource.Status.UP;
+        assertThat(api.send("GET", "/health/serving").json().getString("stage")).isEqualTo("unreached");
+        api.topology = api.topology.leave("node2");
         assertThat(api.send("GET", "/health/serving").json())
                 .isEqualTo(new JsonObject().put("status", "up").put("serving", true));
     }

@@ -39,6 +39,15 @@ class ServingCheckTest {
     }
 
     @Test
+    void node_that_was_called_does_not_serve_before_it_reaches_a_member_itself() {
+        check.pinged("b", UP);
+        assertThat(stage("a")).isEqualTo("unreached");
+
+        topology = Topology.initial(List.of(A));
+        assertThat(stage("a")).isEqualTo("serving");
+    }
+
+    @Test
     void dead_member_is_not_waited_for_and_changes_nothing_when_it_returns() {
         check.pinged("b", UP);
         assertThat(stage("a", "b")).isEqualTo("serving");
