@@ -419,6 +419,11 @@ final class HttpExchange<T> {
         }
 
         @Override
+        public boolean isLastAttempt() {
+            return left.isEmpty();
+        }
+
+        @Override
         public long patienceMillis() {
             return Math.max(1, share - (HttpTransport.nanoTime() - queuedNanos) / 1_000_000);
         }

@@ -73,6 +73,9 @@ final class Outbox {
         /** False once the call has ended or gone on to another endpoint. It must not be sent then. */
         boolean isWanted();
 
+        /** Whether no other endpoint is left for it. */
+        boolean isLastAttempt();
+
         /** How much longer it waits for a connection. */
         long patienceMillis();
 
@@ -216,11 +219,13 @@ final class Outbox {
     private void leave(Throwable silent) {
         transport.endpoints().failed(endpoint, HttpTransport.nanoTime());
         List<Call> free = new ArrayList<>(waiting);
-        waiting.clear();
         underWay.forEach(calls -> calls.stream()
                 .filter(call -> !call.request().operation().isWrite())
                 .forEach(free::add));
+        // All endpoints may be silent for a moment, and a call then still has its deadline.
+        free.removeIf(Call::isLastAttempt);
         free.forEach(call -> call.failed(silent));
+        waiting.removeIf(call -> !call.isWanted());
     }
 
     /** The calls of the next request: at least one. */

@@ -275,9 +275,11 @@ class ClusterRoutesTest {
         assertThat(starting.json().getString("stage")).isEqualTo("starting");
         api.status = HealthSource.Status.UP;
         assertThat(api.send("GET", "/health/serving").json().getString("stage")).isEqualTo("unreached");
-        api.topology = api.topology.leave("node2");
-        assertThat(api.send("GET", "/health/serving").json())
-                .isEqualTo(new JsonObject().put("status", "up").put("serving", true));
+        Topology both = api.topology;
+        api.topology = both.leave("node2");
+        RawHttp.Answer alone = api.send("GET", "/health/serving");
+        api.topology = both;
+        assertThat(alone.json()).isEqualTo(new JsonObject().put("status", "up").put("serving", true));
     }
 
     @Test

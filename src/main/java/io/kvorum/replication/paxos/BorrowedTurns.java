@@ -185,7 +185,7 @@ final class BorrowedTurns {
         });
     }
 
-    /** Runs the rounds above the last one that this node has seen. Other nodes had their turns meanwhile, and their clocks may be ahead of this one. */
+    /** Runs the rounds above the last one seen here. Other nodes had their turns meanwhile, and their clocks may be ahead. */
     private Future<ReadAnswer> afterWait(Write write) {
         return ports.replicas()
                 .look(write.key(), Record.SMALL_BYTES, false, write.deadlineNanos())
