@@ -1,16 +1,11 @@
 package io.kvorum.client;
 
-import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.VirtualTime;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SilenceCheckTest {
@@ -82,31 +77,5 @@ class SilenceCheckTest {
         assertThat(healthAsked).isEmpty();
         time.advance(140);
         assertThat(healthAsked).hasSize(1);
-    }
-
-    /** Without the check, the reads would wait for half a day. */
-    @Test
-    void reads_leave_a_frozen_endpoint_and_later_writes_avoid_it() {
-        Vertx vertx = Vertx.vertx();
-        try {
-            FakeHttpNode healthy = FakeHttpNode.start(vertx);
-            FakeHttpNode frozen = FakeHttpNode.start(vertx);
-            KvClientOptions options = KvClientOptions.of(healthy.endpoint(), frozen.endpoint())
-                    .timeout(Duration.ofDays(1))
-                    .backoff(Duration.ofDays(1))
-                    .routeByKey(true)
-                    .batching(true);
-            KvClient client = KvClient.http(vertx, options);
-            List<String> keys = IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
-            keys.forEach(key -> await(client.get(key)));
-            frozen.fallSilent();
-
-            keys.forEach(key -> await(client.get(key)));
-            await(Future.all(keys.stream().map(key -> client.put(key, "v")).toList()));
-
-            assertThat(frozen.healthAsked()).isPositive();
-        } finally {
-            await(vertx.close());
-        }
     }
 }

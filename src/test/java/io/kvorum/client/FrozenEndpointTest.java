@@ -1,0 +1,79 @@
+package io.kvorum.client;
+
+import static io.kvorum.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Two nodes, and a client that knows how soon they usually answer. Without {@link SilenceCheck}, its calls would wait for half a day. */
+class FrozenEndpointTest {
+    /** One loop, so that a busy machine cannot stall a healthy node without stalling the client too. */
+    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+
+    private final FakeHttpNode first = FakeHttpNode.start(vertx);
+    private final FakeHttpNode second = FakeHttpNode.start(vertx);
+    private final KvClient client = KvClient.http(
+            vertx,
+            KvClientOptions.of(first.endpoint(), second.endpoint())
+                    .timeout(Duration.ofDays(1))
+                    .backoff(Duration.ofDays(1))
+                    .routeByKey(true)
+                    .batching(true));
+    private final List<String> keys =
+            IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
+
+    @BeforeEach
+    void meet() {
+        keys.forEach(key -> await(client.get(key)));
+    }
+
+    @AfterEach
+    void stop() {
+        await(vertx.close());
+    }
+
+    @Test
+    void reads_leave_a_frozen_endpoint_and_later_writes_avoid_it() {
+        second.fallSilent();
+
+        keys.forEach(key -> await(client.get(key)));
+        await(Future.all(keys.stream().map(key -> client.put(key, "v")).toList()));
+
+        assertThat(second.healthAsked()).isPositive();
+    }
+
+    @Test
+    void a_read_waits_at_its_last_endpoint_although_that_is_silent_too() {
+        BlockingDeque<HttpServerRequest> reads = new LinkedBlockingDeque<>();
+        Promise<Void> givenUp = Promise.promise();
+        Consumer<HttpServerRequest> silent = request -> {
+            if (request.path().startsWith("/kv")) {
+                reads.add(request);
+            } else if (reads.size() == 2) {
+                // The client closes the connection when it gives up its question for the health.
+                request.response().closeHandler(givenUp::tryComplete);
+            }
+        };
+        first.override(silent);
+        second.override(silent);
+
+        Future<GetResult> read = client.get("k");
+        await(givenUp.future());
+        reads.getLast().response().end("{\"key\":\"k\",\"value\":\"v\"}");
+
+        assertThat(await(read).text()).isEqualTo("v");
+    }
+}
