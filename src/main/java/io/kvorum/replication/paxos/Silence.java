@@ -28,9 +28,10 @@ final class Silence {
 
     /** Whether the node is down, or has been suspected at every check for a while. */
     boolean isSilent(String node) {
-        if (!ports.replicas().admits(node) || !ports.replicas().suspects(node)) {
+        boolean down = !ports.replicas().admits(node);
+        if (down || !ports.replicas().suspects(node)) {
             suspectedSinceNanos.remove(node);
-            return !ports.replicas().admits(node);
+            return down;
         }
         long now = ports.clock().nanoTime();
         return now - suspectedSinceNanos.computeIfAbsent(node, first -> now) >= CONFIRM_NANOS;
