@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
  * <p>A message carries the promise of its answer. The bus's own replies cost a reply address and a timer for each
  * request, which on one event loop is more than the work behind most of them.
  *
+ * <p>The questions that a loop asks of one address in the same turn travel in one message, for the same reason.
+ *
  * <p>Those who ask share a lock, and whoever answers never waits for it: a loop that has a bus of its own waits for no other.
  */
 public final class VertxBus implements Bus {
@@ -32,8 +35,11 @@ public final class VertxBus implements Bus {
             new DeliveryOptions().setCodecName(IdentityCodec.NAME).setLocalOnly(true);
     private static final long SWEEP_MILLIS = 250;
 
+    /** A message is answered in one task, which must not hold up its loop for long. */
+    static final int MOST_GATHERED = 64;
+
     private final Vertx vertx;
-    private final Map<String, MessageProducer<Object>> producers = new ConcurrentHashMap<>();
+    private final Map<String, Sender> senders = new ConcurrentHashMap<>();
     /** The questions without an answer, in a ring around this one, which is none. */
     private final Delivery open = new Delivery(null, null, Long.MAX_VALUE);
 
@@ -99,19 +105,78 @@ public final class VertxBus implements Bus {
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
         Delivery delivery = opened(question, Math.max(1, timeoutMillis));
-        Future<Void> delivered = producerTo(address).write(delivery);
-        // Mostly it lies in its receiver's queue by now, and then nobody need listen.
-        if (!delivered.succeeded()) {
-            delivered.onFailure(failure -> delivery.failed(undelivered(address, failure)));
-        }
+        Sender known = senders.get(address);
+        (known != null ? known : senders.computeIfAbsent(address, Sender::new)).send(delivery);
         return (Future<A>) delivery.answer.future();
     }
 
-    private MessageProducer<Object> producerTo(String address) {
-        MessageProducer<Object> known = producers.get(address);
-        return known != null
-                ? known
-                : producers.computeIfAbsent(address, to -> vertx.eventBus().sender(to, LOCAL));
+    /** The body of a message: questions to one address, in the order in which they were asked. */
+    private record Deliveries(List<Delivery> all) {}
+
+    /** The way to one address. */
+    private final class Sender {
+        private final String address;
+        private final MessageProducer<Object> producer;
+
+        /** The message that further questions of its loop may join; null when there is none. */
+        private List<Delivery> gathered;
+
+        Sender(String address) {
+            this.address = address;
+            this.producer = vertx.eventBus().sender(address, LOCAL);
+        }
+
+        void send(Delivery delivery) {
+            if (!Context.isOnEventLoopThread()) {
+                write(List.of(delivery));
+                return;
+            }
+            List<Delivery> begun = gather(delivery);
+            if (begun != null) {
+                delivery.asker.runOnContext(later -> {
+                    endGathering(begun);
+                    write(begun);
+                });
+            }
+        }
+
+        /** Yields the message that the question begins; null when it has joined one. */
+        private synchronized List<Delivery> gather(Delivery delivery) {
+            boolean joins = gathered != null
+                    && gathered.size() < MOST_GATHERED
+                    && gathered.get(0).askingThread == delivery.askingThread;
+            if (!joins) {
+                gathered = new ArrayList<>();
+            }
+            gathered.add(delivery);
+            return joins ? null : gathered;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // a later message may be gathered by now
+        private synchronized void endGathering(List<Delivery> message) {
+            if (gathered == message) {
+                gathered = null;
+            }
+        }
+
+        private void write(List<Delivery> message) {
+            producer.write(new Deliveries(message))
+                    .onFailure(failure -> each(message, delivery -> delivery.failed(undelivered(address, failure))));
+        }
+    }
+
+    /** What the callback of one asker throws must not leave the others without an answer. */
+    private static void each(List<Delivery> message, Consumer<Delivery> step) {
+        for (Delivery delivery : message) {
+            try {
+                step.accept(delivery);
+            } catch (RuntimeException e) {
+                LOG.error(
+                        "The answer to {} could not be taken",
+                        delivery.question.getClass().getSimpleName(),
+                        e);
+            }
+        }
     }
 
     private static KvorumException undelivered(String address, Throwable cause) {
@@ -169,7 +234,11 @@ public final class VertxBus implements Bus {
 
     @Override
     public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
-        return vertx.eventBus().localConsumer(address, message -> answer((Delivery) message.body(), handler))
+        return vertx.eventBus()
+                        .localConsumer(
+                                address,
+                                message -> each(
+                                        ((Deliveries) message.body()).all(), delivery -> answer(delivery, handler)))
                 ::unregister;
     }
 

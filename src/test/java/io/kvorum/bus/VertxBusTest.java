@@ -10,6 +10,10 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +102,56 @@ class VertxBusTest {
         assertThat(ask("echo", new Message("after"))).isEqualTo(new Message("after"));
 
         assertThat(asked.failed()).isTrue();
+    }
+
+    /** Asks all in one turn of an event loop. */
+    private List<Future<Message>> askAtOnce(int questions, Function<Integer, Future<Message>> ask) {
+        Promise<List<Future<Message>>> asked = Promise.promise();
+        vertx.runOnContext(now ->
+                asked.complete(IntStream.range(0, questions).boxed().map(ask).toList()));
+        return await(asked.future());
+    }
+
+    @Test
+    void questions_of_one_turn_share_messages_and_keep_their_order_and_their_answers() {
+        AtomicInteger messages = new AtomicInteger();
+        vertx.eventBus().addOutboundInterceptor(sent -> {
+            messages.incrementAndGet();
+            sent.next();
+        });
+        AtomicInteger heard = new AtomicInteger();
+        bus.serve("count", question -> Future.succeededFuture(new Message(String.valueOf(heard.getAndIncrement()))));
+
+        List<Future<Message>> asked = askAtOnce(VertxBus.MOST_GATHERED + 1, i -> bus.ask("count", MESSAGE, LONG));
+
+        for (int i = 0; i < asked.size(); i++) {
+            assertThat(await(asked.get(i)).text()).isEqualTo(String.valueOf(i));
+        }
+        assertThat(messages).hasValue(2);
+    }
+
+    @Test
+    void each_question_of_a_message_that_finds_nobody_is_told() {
+        askAtOnce(3, i -> bus.ask("nobody", MESSAGE, LONG)).forEach(asked -> assertFails(asked, FailureCode.NOT_READY));
+    }
+
+    @Test
+    void an_asker_that_throws_costs_no_other_its_answer() {
+        // On the askers' loop, where their callbacks run inside of the handler's task.
+        await(askAtOnce(1, i -> {
+                    bus.serve("echo", Future::succeededFuture);
+                    return bus.ask("echo", MESSAGE, LONG);
+                })
+                .get(0));
+
+        List<Future<Message>> asked =
+                askAtOnce(2, i -> bus.ask("echo", MESSAGE, LONG).onSuccess(answer -> {
+                    if (i == 0) {
+                        throw new IllegalStateException("a bug of the first asker");
+                    }
+                }));
+
+        assertThat(await(asked.get(1))).isEqualTo(MESSAGE);
     }
 
     @Test
