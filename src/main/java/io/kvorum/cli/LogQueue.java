@@ -24,7 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CAPACITY = 8_192;
     private static final int RESERVED = CAPACITY / 10;
-    private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** So many lines end a gathering early, long before one could be dropped. */
+    private static final int ENOUGH = CAPACITY / 16;
+
     private static final long LAST_LINES_MILLIS = 2_000;
 
     private final BlockingQueue<ILoggingEvent> queue = new ArrayBlockingQueue<>(CAPACITY);
@@ -32,6 +36,9 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final OutputStream out;
     private final Thread writer = new Thread(this::write, "kvorum-log");
     private volatile boolean stopping;
+
+    /** Whether the gathering is to end now. Warnings and the audit trail do not wait for others. */
+    private volatile boolean due;
 
     /**
      * Prepares the queue; {@link #start} begins to write.
@@ -52,12 +59,15 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        boolean first = event.getLevel().isGreaterOrEqual(Level.WARN)
-                || queue.remainingCapacity() > RESERVED
-                || Audit.LOGGER.equals(event.getLoggerName());
-        if (first) {
+        boolean urgent = event.getLevel().isGreaterOrEqual(Level.WARN) || Audit.LOGGER.equals(event.getLoggerName());
+        int waiting = queue.size();
+        if (urgent || waiting < CAPACITY - RESERVED) {
             event.prepareForDeferredProcessing();
             queue.offer(event);
+        }
+        if ((urgent || waiting >= ENOUGH) && !due) {
+            due = true;
+            LockSupport.unpark(writer);
         }
     }
 
@@ -86,11 +96,14 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
         if (!last) {
             try {
                 gathered.add(queue.take());
-                LockSupport.parkNanos(GATHERING_NANOS);
+                if (!due) {
+                    LockSupport.parkNanos(GATHERING_NANOS);
+                }
             } catch (InterruptedException stopped) {
                 // The flag is looked at before the next gathering.
             }
         }
+        due = false;
         queue.drainTo(gathered);
     }
 
