@@ -43,7 +43,7 @@ public final class ArrayItems {
      */
     public boolean check(int bytes) {
         long end = parser.currentLocation().getByteOffset() + bytes;
-        while (depth > 0 && parser.currentLocation().getByteOffset() < end) {
+        while (depth > 0 && (end > json.length || parser.currentLocation().getByteOffset() < end)) {
             JsonToken token = next();
             depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         }

@@ -3,6 +3,7 @@ package io.kvorum.json;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Looks through bytes eight at a time: values have up to megabytes, and a loop over single bytes takes a millisecond for each.
@@ -58,6 +59,11 @@ public final class ByteScan {
             at++;
         }
         return at;
+    }
+
+    /** Whether the piece stands at this place, which may lie beyond the end. */
+    public static boolean hasAt(byte[] bytes, int at, byte[] piece) {
+        return at <= bytes.length - piece.length && Arrays.equals(bytes, at, at + piece.length, piece, 0, piece.length);
     }
 
     /** Whether all bytes are below 0x80. */

@@ -8,10 +8,12 @@ import io.kvorum.bus.StorageMessages.Found;
 import io.kvorum.bus.StorageMessages.Wanted;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.json.ByteScan;
 import io.kvorum.json.JsonShape;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.PlainJson;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.RecordDigest;
@@ -72,21 +74,22 @@ public final class FetchCodec {
 
     /** The request's body. */
     public static Buffer encodeRequest(List<Asked> asked) {
-        Buffer body = Buffer.buffer(80 * asked.size());
+        PlainJson body = new PlainJson(80 * asked.size());
         for (Asked one : asked) {
             byte[] key = JsonStringEncoder.getInstance().quoteAsUTF8(one.key());
             if (one.held() == null) {
-                body.appendByte((byte) '"').appendBytes(key).appendBytes(KEY_END);
+                body.put('"');
+                body.put(key);
+                body.put(KEY_END);
             } else {
-                byte[] digest = one.held().digest().toString().getBytes(StandardCharsets.US_ASCII);
-                body.appendBytes(HELD)
-                        .appendBytes(key)
-                        .appendBytes(DIGEST)
-                        .appendBytes(digest)
-                        .appendBytes(HELD_END);
+                body.put(HELD);
+                body.put(key);
+                body.put(DIGEST);
+                body.put(one.held().digest().toString().getBytes(StandardCharsets.ISO_8859_1));
+                body.put(HELD_END);
             }
         }
-        return body;
+        return Buffer.buffer(body.length()).appendBytes(body.bytes(), 0, body.length());
     }
 
     /**
@@ -96,6 +99,36 @@ public final class FetchCodec {
      * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE when there are more
      */
     public static List<Wanted> decodeRequest(byte[] body, int maxKeys, RequestRules rules) {
+        List<Wanted> plain = plainOrNull(body, maxKeys, rules);
+        return plain != null ? plain : parsed(body, maxKeys, rules);
+    }
+
+    /** The usual body without a parser: each line has a digest, and no key an escape. Null for anything else, good or bad. */
+    private static List<Wanted> plainOrNull(byte[] body, int maxKeys, RequestRules rules) {
+        List<Wanted> wanted = new ArrayList<>();
+        for (int line = 0; line < body.length; ) {
+            int key = line + HELD.length;
+            int keyEnd = ByteScan.plainEnd(body, key, body.length);
+            int digest = keyEnd + DIGEST.length;
+            int digestEnd = digest + RecordDigest.TEXT_LENGTH;
+            boolean isPlain = ByteScan.hasAt(body, line, HELD)
+                    && ByteScan.hasAt(body, keyEnd, DIGEST)
+                    && ByteScan.hasAt(body, digestEnd, HELD_END)
+                    && ByteScan.plainEnd(body, digest, digestEnd) == digestEnd;
+            if (!isPlain || wanted.size() == maxKeys) {
+                return null;
+            }
+            wanted.add(new Wanted(rules.key(ascii(body, key, keyEnd)), digest(ascii(body, digest, digestEnd))));
+            line = digestEnd + HELD_END.length;
+        }
+        return wanted;
+    }
+
+    private static String ascii(byte[] body, int from, int to) {
+        return new String(body, from, to - from, StandardCharsets.ISO_8859_1);
+    }
+
+    private static List<Wanted> parsed(byte[] body, int maxKeys, RequestRules rules) {
         List<Wanted> wanted = new ArrayList<>();
         try (JsonParser json = JsonShape.parser(WHAT, body)) {
             int lastLine = 0;

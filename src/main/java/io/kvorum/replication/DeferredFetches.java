@@ -2,7 +2,7 @@ package io.kvorum.replication;
 
 import io.kvorum.port.Scheduler;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -17,9 +17,11 @@ final class DeferredFetches {
     static final long LONGEST_MILLIS = 10;
 
     private final Scheduler scheduler;
-    private final Map<String, List<Runnable>> waiting = new LinkedHashMap<>();
+    private final Map<String, Waiting> waiting = new HashMap<>();
     private int reads;
-    private boolean timerIsSet;
+
+    /** @param timer sends the fetches if no other call has taken them along */
+    private record Waiting(List<Runnable> fetches, Scheduler.Cancellable timer) {}
 
     DeferredFetches(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -39,21 +41,19 @@ final class DeferredFetches {
     }
 
     void add(String node, Runnable fetch) {
-        waiting.computeIfAbsent(node, first -> new ArrayList<>()).add(fetch);
-        if (!timerIsSet) {
-            timerIsSet = true;
-            scheduler.after(LONGEST_MILLIS, () -> {
-                timerIsSet = false;
-                List.copyOf(waiting.keySet()).forEach(this::send);
-            });
-        }
+        waiting.computeIfAbsent(
+                        node,
+                        first -> new Waiting(new ArrayList<>(), scheduler.after(LONGEST_MILLIS, () -> send(first))))
+                .fetches()
+                .add(fetch);
     }
 
     /** Sends the fetches that wait for a node. To be called with every other fetch from it. */
     void send(String node) {
-        List<Runnable> fetches = waiting.remove(node);
-        if (fetches != null) {
-            fetches.forEach(Runnable::run);
+        Waiting due = waiting.remove(node);
+        if (due != null) {
+            due.timer().cancel();
+            due.fetches().forEach(Runnable::run);
         }
     }
 
@@ -69,6 +69,7 @@ final class DeferredFetches {
     }
 
     private int count(String node) {
-        return waiting.getOrDefault(node, List.of()).size();
+        Waiting ofNode = waiting.get(node);
+        return ofNode == null ? 0 : ofNode.fetches().size();
     }
 }

@@ -108,18 +108,23 @@ public final class AnswerJson {
      * @param context the token of the answer's state
      */
     public static byte[] found(ReadAnswer answer, String context) {
-        Versioned state = answer.versioned();
-        byte[] evidence = shown(answer.evidence(), ANSWERED, ANSWERED_BY).asUnquotedUTF8();
-        byte[] plain = PlainAnswer.lineOrNull(answer.key(), state, true, state.maxTimestamp(), context, evidence);
-        return plain != null ? plain : read(answer, context, null);
+        return found(answer, context, null);
     }
 
     /** As {@link #found}, with the member {@code etag}. */
     public static byte[] foundWithETag(ReadAnswer answer, String context) {
-        return read(answer, context, etagOrNull(answer.versioned()));
+        return found(answer, context, etagOrNull(answer.versioned()));
     }
 
-    private static byte[] read(ReadAnswer answer, String context, String etag) {
+    private static byte[] found(ReadAnswer answer, String context, String etag) {
+        Versioned state = answer.versioned();
+        byte[] evidence = shown(answer.evidence(), ANSWERED, ANSWERED_BY).asUnquotedUTF8();
+        byte[] plain = PlainAnswer.lineOrNull(answer.key(), state, true, state.maxTimestamp(), context, etag, evidence);
+        return plain != null ? plain : read(answer, context, etag);
+    }
+
+    /** Any answer to a read, by the generator. */
+    static byte[] read(ReadAnswer answer, String context, String etag) {
         Sibling only = onlyValue(answer.versioned());
         return JsonBytes.line(valueBytes(answer.versioned().siblings()), json -> {
             text(json, KEY, answer.key());
@@ -212,15 +217,19 @@ public final class AnswerJson {
      * @param returnBody whether the value is wanted back
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
-        byte[] evidence = shown(answer.evidence(), ACKED, ACKED_BY).asUnquotedUTF8();
-        byte[] plain = PlainAnswer.lineOrNull(
-                answer.key(), answer.versioned(), returnBody, answer.timestamp(), context, evidence);
-        return plain != null ? plain : write(answer, context, null, returnBody, false);
+        return written(answer, context, null, returnBody);
     }
 
     /** As {@link #written}, with the member {@code etag}. */
     public static byte[] writtenWithETag(WriteAnswer answer, String context, boolean returnBody) {
-        return write(answer, context, etagOrNull(answer.versioned()), returnBody, false);
+        return written(answer, context, etagOrNull(answer.versioned()), returnBody);
+    }
+
+    private static byte[] written(WriteAnswer answer, String context, String etag, boolean returnBody) {
+        byte[] evidence = shown(answer.evidence(), ACKED, ACKED_BY).asUnquotedUTF8();
+        byte[] plain = PlainAnswer.lineOrNull(
+                answer.key(), answer.versioned(), returnBody, answer.timestamp(), context, etag, evidence);
+        return plain != null ? plain : write(answer, context, etag, returnBody, false);
     }
 
     /** A delete that succeeded. */
@@ -233,7 +242,8 @@ public final class AnswerJson {
         return write(answer, context, null, true, true);
     }
 
-    private static byte[] write(WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
+    /** Any answer to a write, by the generator. */
+    static byte[] write(WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
         List<Sibling> siblings = answer.versioned().siblings();
         return JsonBytes.line(returnBody ? valueBytes(siblings) : 0, json -> {
             text(json, KEY, answer.key());

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** What a client may do. */
 public enum Operation {
@@ -21,6 +20,7 @@ public enum Operation {
     /** Follows the keys of a prefix, or one key. */
     WATCH("{\"prefix\": \"…\"}", null);
 
+    private final String wireName = name().toLowerCase(Locale.ROOT);
     private final String messageExample;
     private final String bodyExample;
 
@@ -32,7 +32,11 @@ public enum Operation {
     /** An entry for each of the wanted operations, so that a new one needs no row anywhere else. */
     public static <T> Map<Operation, T> table(Predicate<Operation> wanted, Function<Operation, T> entry) {
         Map<Operation, T> table = new EnumMap<>(Operation.class);
-        Stream.of(values()).filter(wanted).forEach(operation -> table.put(operation, entry.apply(operation)));
+        for (Operation operation : values()) {
+            if (wanted.test(operation)) {
+                table.put(operation, entry.apply(operation));
+            }
+        }
         return table;
     }
 
@@ -48,7 +52,7 @@ public enum Operation {
 
     /** The last part of its address on the event bus. */
     public String wireName() {
-        return name().toLowerCase(Locale.ROOT);
+        return wireName;
     }
 
     public boolean isWrite() {

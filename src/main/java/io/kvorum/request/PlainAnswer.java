@@ -12,12 +12,13 @@ import java.util.Arrays;
 /** Writes the usual answer of {@link AnswerJson} without a generator: one value that lasts, and no text that needs an escape. */
 final class PlainAnswer {
     private static final int LONGEST_VALUE = 4_096;
-    private static final int ENVELOPE = 192;
+    private static final int ENVELOPE = 256;
     private static final byte[] KEY = ascii("{\"key\":\"");
     private static final byte[] VALUE = ascii("\",\"value\":\"");
     private static final byte[] CLOCK = ascii("\",\"clock\":{");
     private static final byte[] TIMESTAMP = ascii("},\"timestamp\":\"");
     private static final byte[] CONTEXT = ascii("\",\"context\":\"");
+    private static final byte[] ETAG = ascii("\",\"etag\":\"");
     private static final byte[] REPLICAS = ascii("\",\"replicas\":");
     private static final byte[] END = ascii("}\n");
 
@@ -34,6 +35,7 @@ final class PlainAnswer {
             boolean showsValue,
             HybridTimestamp timestamp,
             String context,
+            String etagOrNull,
             byte[] evidence) {
         Sibling only = state.last();
         if (state.siblings().size() != 1 || only.isTombstone() || only.expiresMillis() != Expiry.NEVER_MILLIS) {
@@ -57,6 +59,10 @@ final class PlainAnswer {
         json.put(timestamp);
         json.put(CONTEXT);
         json.put(ascii(context));
+        if (etagOrNull != null) {
+            json.put(ETAG);
+            json.putText(etagOrNull);
+        }
         json.put(REPLICAS);
         json.put(evidence);
         json.put(END);

@@ -53,6 +53,11 @@ public final class RequestOptions {
         return null;
     }
 
+    /** Whether the request says nothing. */
+    public boolean isEmpty() {
+        return said.length == 0;
+    }
+
     /** Whether the flag is there and set. */
     public boolean has(RequestField<Boolean> flag) {
         return Boolean.TRUE.equals(get(flag));

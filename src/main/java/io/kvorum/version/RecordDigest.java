@@ -14,19 +14,22 @@ import java.util.HexFormat;
 public record RecordDigest(long high, long low) {
     private static final int DIGITS = 16;
 
+    /** Characters of {@link #toString}. */
+    public static final int TEXT_LENGTH = 2 * DIGITS;
+
     /**
      * Reads what {@link #toString} wrote.
      *
      * @throws IllegalArgumentException when it is anything else than 32 hexadecimal digits
      */
     public static RecordDigest parse(String text) {
-        if (text.length() != 2 * DIGITS) {
+        if (text.length() != TEXT_LENGTH) {
             throw new IllegalArgumentException(
                     "a digest has 32 hexadecimal digits, found " + text.length() + " characters");
         }
         return new RecordDigest(
                 HexFormat.fromHexDigitsToLong(text, 0, DIGITS),
-                HexFormat.fromHexDigitsToLong(text, DIGITS, 2 * DIGITS));
+                HexFormat.fromHexDigitsToLong(text, DIGITS, TEXT_LENGTH));
     }
 
     /** 32 hexadecimal digits. */

@@ -50,6 +50,21 @@ class FetchCodecTest {
     }
 
     @Test
+    void lines_as_nodes_write_them_mean_the_same_as_with_white_space_and_have_the_same_limits() {
+        String line = "{\"key\":\"a\",\"digest\":\"" + DIGEST + "\"}\n";
+        String body = line + line.replace("\"a\"", "\"b/c\"");
+
+        assertThat(wanted(body)).hasSize(2).isEqualTo(wanted(body.replace(":", ": ")));
+        assertThatThrownBy(() -> wanted(body + body)).hasMessageContaining("more than 3 keys");
+        assertThatThrownBy(() -> wanted(line.replace("\"a\"", "\"\""))).isInstanceOf(KvorumException.class);
+        assertThatThrownBy(() -> wanted(line.replace("ff", "fg"))).isInstanceOf(KvorumException.class);
+        for (int length = 1; length < line.length() - 1; length++) {
+            String cut = line.substring(0, length);
+            assertThatThrownBy(() -> wanted(cut)).isInstanceOf(KvorumException.class);
+        }
+    }
+
+    @Test
     void more_keys_than_a_batch_may_have_are_refused() {
         assertThatThrownBy(() -> wanted("\"a\"\n\"b\"\n\"c\"\n\"d\""))
                 .isInstanceOfSatisfying(

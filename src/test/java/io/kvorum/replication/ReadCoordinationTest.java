@@ -19,6 +19,7 @@ import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,20 @@ class ReadCoordinationTest {
         node.read();
 
         assertThat(node.replicas.fetchedFrom()).endsWith("node2", "node3", "node3");
+    }
+
+    @Test
+    void a_fetch_waits_its_own_time_for_company_although_earlier_ones_have_left_meanwhile() {
+        DeferredFetches deferred = new DeferredFetches(node.time.scheduler());
+        List<String> sent = new ArrayList<>();
+        deferred.add("node2", () -> sent.add("first"));
+        node.time.advance(DeferredFetches.LONGEST_MILLIS - 1);
+        deferred.send("node2");
+        deferred.add("node2", () -> sent.add("second"));
+
+        node.time.advance(1);
+
+        assertThat(sent).containsExactly("first");
     }
 
     @Test

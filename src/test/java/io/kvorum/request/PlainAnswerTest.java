@@ -31,17 +31,19 @@ class PlainAnswerTest {
             WriteAnswer write = new WriteAnswer(key, state, state.maxTimestamp(), EVIDENCE);
             boolean returnBody = random.nextBoolean();
 
-            assertSame(AnswerJson.found(read, context), AnswerJson.foundWithETag(read, context));
+            String etag = AnswerJson.etagOrNull(state);
+            assertSame(AnswerJson.found(read, context), AnswerJson.read(read, context, null));
+            assertSame(AnswerJson.foundWithETag(read, context), AnswerJson.read(read, context, etag));
             assertSame(
                     AnswerJson.written(write, context, returnBody),
-                    AnswerJson.writtenWithETag(write, context, returnBody));
+                    AnswerJson.write(write, context, null, returnBody, false));
+            assertSame(
+                    AnswerJson.writtenWithETag(write, context, returnBody),
+                    AnswerJson.write(write, context, etag, returnBody, false));
         });
     }
 
-    /** Answers with an ETag always come from the generator. */
-    private static void assertSame(byte[] answer, byte[] withETag) {
-        assertThat(new String(answer, StandardCharsets.UTF_8))
-                .isEqualTo(new String(withETag, StandardCharsets.UTF_8)
-                        .replaceFirst("(?s),\"etag\":.*(?=,\"replicas\")", ""));
+    private static void assertSame(byte[] answer, byte[] generated) {
+        assertThat(new String(answer, StandardCharsets.UTF_8)).isEqualTo(new String(generated, StandardCharsets.UTF_8));
     }
 }

@@ -2,9 +2,9 @@ package io.kvorum.http.server;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -36,7 +36,11 @@ public final class UploadWatch {
     private final long leastBytes;
     private final Scheduler scheduler;
     private final BooleanSupplier stopping;
-    private final Set<Watched> underWay = new HashSet<>();
+
+    /** By their numbers: the first identity hash of an object is a call into the JVM, and each PUT would pay for it. */
+    private final Map<Long, Watched> underWay = new HashMap<>();
+
+    private long added;
     private boolean looking;
 
     /**
@@ -52,10 +56,10 @@ public final class UploadWatch {
 
     /** Watches a body until it is cancelled, which must be done when the body has ended in any way. */
     public Scheduler.Cancellable add(Upload upload) {
-        Watched watched = new Watched(upload);
-        underWay.add(watched);
+        Long number = added++;
+        underWay.put(number, new Watched(upload));
         lookLater();
-        return () -> underWay.remove(watched);
+        return () -> underWay.remove(number);
     }
 
     private void lookLater() {
@@ -67,7 +71,7 @@ public final class UploadWatch {
 
     private void look() {
         looking = false;
-        List.copyOf(underWay).forEach(this::look);
+        List.copyOf(underWay.values()).forEach(this::look);
         lookLater();
     }
 
