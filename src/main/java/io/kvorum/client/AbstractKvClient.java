@@ -31,6 +31,11 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
     /** @param parser reads the answer of a write that was done */
     abstract <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser);
 
+    /** A put, or a change of the expiry. */
+    Future<PutResult> put(KvRequest request) {
+        return write(request, Answers::put);
+    }
+
     /** Asks once, and waits so long. */
     abstract Future<KeyPage> page(KvRequest request, Duration patience);
 
@@ -48,12 +53,12 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
 
     @Override
     public Future<PutResult> put(String key, Value value, PutOptions options) {
-        return Requests.guarded(() -> write(KvRequest.put(key, value, options), Answers::put));
+        return Requests.guarded(() -> put(KvRequest.put(key, value, options)));
     }
 
     @Override
     public Future<PutResult> expire(String key, PutOptions options) {
-        return Requests.guarded(() -> write(KvRequest.expire(key, options), Answers::put));
+        return Requests.guarded(() -> put(KvRequest.expire(key, options)));
     }
 
     @Override

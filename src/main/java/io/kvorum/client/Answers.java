@@ -108,6 +108,11 @@ final class Answers {
         return expires == null ? null : Instant.parse(expires);
     }
 
+    /** A deep copy in the order of the members, which {@link JsonObject#copy} keeps only for its own kind of map. */
+    static JsonObject copy(JsonObject answer) {
+        return new JsonObject(new LinkedHashMap<>(answer.getMap())).copy();
+    }
+
     static String etag(JsonObject answer) {
         return textOr(answer, "etag", null);
     }

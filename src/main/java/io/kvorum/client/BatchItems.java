@@ -6,8 +6,11 @@ import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestRules;
+import io.kvorum.version.PlainJson;
 import io.kvorum.version.Value;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 
@@ -15,6 +18,12 @@ import java.util.Map;
 final class BatchItems {
     /** A larger value gains little in a batch, and would delay the other items. */
     private static final int MOST_BYTES = 8 * 1024;
+
+    private static final int ENVELOPE = 40;
+    private static final byte[] OP = "{\"op\":\"".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] KEY = "\",\"key\":\"".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] VALUE = "\",\"value\":\"".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] END = "\"}".getBytes(StandardCharsets.US_ASCII);
 
     private BatchItems() {}
 
@@ -46,6 +55,30 @@ final class BatchItems {
 
     /** @param timeoutMs the node's deadline; null for its default */
     static byte[] json(KvRequest request, Long timeoutMs) {
+        byte[] plain = timeoutMs == null && request.options().isEmpty() ? plainOrNull(request) : null;
+        return plain != null ? plain : generated(request, timeoutMs);
+    }
+
+    /** The usual item without a generator; null unless key and value are texts that need no escape. */
+    private static byte[] plainOrNull(KvRequest request) {
+        Value value = request.value();
+        if (value != null && (value.isJson() || value.contentType() != null)) {
+            return null;
+        }
+        PlainJson json = new PlainJson(ENVELOPE + size(request));
+        json.put(OP);
+        json.putText(request.operation().wireName());
+        json.put(KEY);
+        json.putText(request.key());
+        if (value != null) {
+            json.put(VALUE);
+            json.putText(value.bytes());
+        }
+        json.put(END);
+        return json.isPlain() ? Arrays.copyOf(json.bytes(), json.length()) : null;
+    }
+
+    private static byte[] generated(KvRequest request, Long timeoutMs) {
         return JsonBytes.object(json -> {
             json.writeStringField("op", request.operation().wireName());
             json.writeStringField(RequestFields.KEY.name(), request.key());

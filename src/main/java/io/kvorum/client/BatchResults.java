@@ -1,9 +1,11 @@
 package io.kvorum.client;
 
+import io.kvorum.json.ByteScan;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -49,6 +51,9 @@ final class BatchResults {
     void add(byte[] piece) {
         int from = 0;
         for (int at = 0; at < piece.length; at++) {
+            if (inText && !escaped) {
+                at = Math.min(ByteScan.plainEnd(piece, at, piece.length), piece.length - 1);
+            }
             byte next = piece[at];
             if (inText) {
                 inText = escaped || next != '"';
@@ -78,24 +83,21 @@ final class BatchResults {
         int item = 0;
         // The body begins with the byte before this one, which becomes its brace.
         int members = 1;
-        if (startsWith(json, 0, ITEM)) {
+        if (ByteScan.hasAt(json, 0, ITEM)) {
             int at = ITEM.length;
             while (at < ITEM.length + MOST_DIGITS && json[at] >= '0' && json[at] <= '9') {
                 item = 10 * item + json[at++] - '0';
             }
             members = at + 1;
         }
-        boolean isOk = startsWith(json, members, OK);
+        boolean isOk = ByteScan.hasAt(json, members, OK);
         int start = members + (isOk ? OK.length : 0) - 1;
         json[start] = '{';
         boolean tooLong = length - start > mostBytes;
         gathered.reset();
         length = 0;
         int size = json.length - start;
-        return new Result(item, isOk, tooLong ? null : Buffer.buffer(size).appendBytes(json, start, size));
-    }
-
-    private static boolean startsWith(byte[] json, int at, byte[] start) {
-        return at + start.length <= json.length && Arrays.equals(json, at, at + start.length, start, 0, start.length);
+        return new Result(
+                item, isOk, tooLong ? null : BufferInternal.buffer(Unpooled.wrappedBuffer(json, start, size)));
     }
 }

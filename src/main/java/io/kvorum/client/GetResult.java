@@ -102,10 +102,14 @@ public record GetResult(
     /** A copy of the whole answer. */
     @Override
     public JsonObject answer() {
-        return answer.copy();
+        return Answers.copy(answer);
     }
 
-    private long liveCount() {
-        return siblings.stream().filter(sibling -> !sibling.tombstone()).count();
+    private int liveCount() {
+        int live = 0;
+        for (SiblingView sibling : siblings) {
+            live += sibling.tombstone() ? 0 : 1;
+        }
+        return live;
     }
 }

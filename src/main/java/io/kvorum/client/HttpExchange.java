@@ -96,10 +96,11 @@ final class HttpExchange<T> {
     }
 
     /** To be called on the context of the outboxes. */
-    void startInOutboxes(KvRequest request, boolean fits) {
+    Future<T> startInOutboxes(KvRequest request, boolean fits) {
         fitsBatch = fits;
         ofKey = request;
         start();
+        return result();
     }
 
     void start() {

@@ -8,7 +8,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /** {@link KvClient} over HTTP: {@link HttpRequests} renders a request, {@link HttpExchange} delivers it, and this reads the answer. */
 final class HttpKvClient extends AbstractKvClient {
@@ -46,6 +45,10 @@ final class HttpKvClient extends AbstractKvClient {
     private static GetResult readAnswer(KvRequest request, HttpCall.Answer answer) {
         String key = request.key();
         boolean write = request.operation().isWrite();
+        GetResult plain = answer.status() == 200 ? PlainAnswers.getOrNull(key, answer) : null;
+        if (plain != null) {
+            return plain;
+        }
         if (answer.status() == 200 || answer.status() == 300) {
             return Answers.get(answer.about(key, answer.tagged(), write), Documents.spelt(answer.body()));
         }
@@ -58,9 +61,20 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser) {
-        Function<HttpCall.Answer, T> reader = answer ->
-                parser.apply(answer.about(request.key(), answer.tagged(), true), Documents.spelt(answer.body()));
-        return transport.sendOfKey(request, reader);
+        return transport.sendOfKey(request, answer -> written(request, answer, parser));
+    }
+
+    @Override
+    Future<PutResult> put(KvRequest request) {
+        return transport.sendOfKey(request, answer -> {
+            PutResult plain = PlainAnswers.putOrNull(request.key(), answer);
+            return plain != null ? plain : written(request, answer, Answers::put);
+        });
+    }
+
+    private static <T> T written(
+            KvRequest request, HttpCall.Answer answer, BiFunction<JsonObject, Documents, T> parser) {
+        return parser.apply(answer.about(request.key(), answer.tagged(), true), Documents.spelt(answer.body()));
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The connections of one client, shared by all its requests; each request is an {@link HttpExchange}. */
 final class HttpTransport {
@@ -70,6 +71,9 @@ final class HttpTransport {
 
     /** Used on {@link #batchContext}. */
     private final Outboxes outboxes;
+
+    /** Used on {@link #batchContext}. */
+    private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
     /** For requests that run on the context of their caller. */
     private final Scheduler timers = new ContextTimers();
 
@@ -150,17 +154,32 @@ final class HttpTransport {
                 fitsBatch ? HttpRequests.lazily(request, reader) : LazyCall.of(HttpRequests.of(request, reader));
         Duration timeout = request.timeout();
         Duration patience = timeout != null ? timeout : options.timeout();
-        List<Endpoint> order =
-                routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
         if (batchContext == null) {
-            return start(new HttpExchange<>(this, call, timers, timeout, patience, null, order));
+            return start(new HttpExchange<>(this, call, timers, timeout, patience, null, byKey(request)));
         }
-        HttpExchange<T> exchange = new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, order);
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
-        exchange.result().onComplete(result -> caller.runOnContext(back -> told.handle(result)));
-        batchContext.runOnContext(v -> exchange.startInOutboxes(request, fitsBatch));
+        Supplier<Future<T>> exchanged =
+                () -> new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, inBatches(request))
+                        .startInOutboxes(request, fitsBatch);
+        // Inside of compose, so that the caller hears of whatever is thrown.
+        batchContext.runOnContext(
+                v -> Future.succeededFuture().compose(now -> exchanged.get()).onComplete(result -> {
+                    readRuns.saw(result.result());
+                    caller.runOnContext(back -> told.handle(result));
+                }));
         return told.future();
+    }
+
+    private List<Endpoint> byKey(KvRequest request) {
+        return routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
+    }
+
+    /** Over one connection, calls take effect in the order in which they were made. A read must then stay behind the writes of its key. */
+    private List<Endpoint> inBatches(KvRequest request) {
+        return routing != null && options.connections() > 1 && readRuns.takes(request) && outboxes.expectBatches()
+                ? endpoints.inOrder(routing.preferredInRun(request.key(), readRuns.next()))
+                : byKey(request);
     }
 
     /** Sends a request to this endpoint and to no other. */

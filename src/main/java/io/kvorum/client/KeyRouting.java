@@ -5,7 +5,7 @@ import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +42,14 @@ final class KeyRouting {
     /** @param seed the same in every client that spells the endpoint alike, so that they agree about a key */
     private record Target(Endpoint endpoint, long seed) {}
 
-    private record Rank(Endpoint endpoint, boolean mustForward, long weight) {}
+    private record Rank(Endpoint endpoint, boolean mustForward, long weight) implements Comparable<Rank> {
+        @Override
+        public int compareTo(Rank other) {
+            return mustForward == other.mustForward
+                    ? Long.compare(weight, other.weight)
+                    : Boolean.compare(mustForward, other.mustForward);
+        }
+    }
 
     /** @param ask sends {@link #RANGES} to an endpoint */
     KeyRouting(List<Endpoint> endpoints, Function<Endpoint, Future<KeyRanges>> ask, LongSupplier nanoTime) {
@@ -65,15 +72,23 @@ final class KeyRouting {
 
     /** All endpoints, the replicas of the key first. It goes by what is known now, and waits for no answer. */
     List<Endpoint> preferredBy(String key) {
+        return ranked(key, KeyHash.hash(key));
+    }
+
+    /** As {@link #preferredBy}, but all keys rank their replicas alike, in an order that the number decides. */
+    List<Endpoint> preferredInRun(String key, int run) {
+        return ranked(key, Integer.toUnsignedLong(run));
+    }
+
+    private List<Endpoint> ranked(String key, long position) {
         refreshIfDue();
-        long position = KeyHash.hash(key);
         List<Rank> ranks = new ArrayList<>(targets.size());
         for (Target target : targets) {
             KeyRanges ranges = held.get(target.endpoint());
             ranks.add(new Rank(
                     target.endpoint(), ranges != null && !ranges.contains(key), mix(target.seed() << 32 | position)));
         }
-        ranks.sort(Comparator.comparing(Rank::mustForward).thenComparingLong(Rank::weight));
+        Collections.sort(ranks);
         List<Endpoint> order = new ArrayList<>(ranks.size());
         ranks.forEach(rank -> order.add(rank.endpoint()));
         return order;

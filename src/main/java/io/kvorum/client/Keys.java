@@ -1,9 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.failure.FailureCode;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.kvorum.json.Utf8;
 import java.nio.charset.StandardCharsets;
 
 /** Keys on their way into a URI. */
@@ -29,10 +27,9 @@ final class Keys {
      * @throws RejectedException when no UTF-8 can carry it
      */
     static String encodeAny(String key) {
-        ByteBuffer bytes = utf8(key);
+        checkAny(key);
         StringBuilder segment = new StringBuilder(key.length() + 16);
-        while (bytes.hasRemaining()) {
-            byte b = bytes.get();
+        for (byte b : key.getBytes(StandardCharsets.UTF_8)) {
             if (isPlain(b)) {
                 segment.append((char) b);
             } else {
@@ -50,20 +47,16 @@ final class Keys {
 
     /** @throws RejectedException when no UTF-8 can carry the beginning of a key */
     static void checkAny(String key) {
-        ByteBuffer unused = utf8(key);
+        try {
+            Utf8.requireEncodable(key);
+        } catch (IllegalArgumentException e) {
+            throw invalid("The key has an unpaired surrogate and is not valid Unicode");
+        }
     }
 
     private static void checkNotEmpty(String key) {
         if (key.isEmpty()) {
             throw invalid("A key has at least one character");
-        }
-    }
-
-    private static ByteBuffer utf8(String key) {
-        try {
-            return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(key));
-        } catch (CharacterCodingException e) {
-            throw invalid("The key has an unpaired surrogate and is not valid Unicode");
         }
     }
 

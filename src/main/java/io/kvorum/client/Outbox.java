@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>A call that finds no request under way leaves at once, as a request of its own.
  *   <li>While two calls or more are under way, further ones gather until these have ended, a batch is full, or 10 ms have passed.
- *       They wait longer only when all connections are in use. See also {@link Outboxes}.
+ *       They wait longer only when all connections are in use. See also {@link Gathering}.
  *   <li>Calls leave in the order in which they came. A batch has each key once, because a node runs the items of one key one after
  *       the other, and each would wait for the disk.
  *   <li>Batches go only to an endpoint that has shown that it answers items in any order. Else a slow item would hold up the rest.
@@ -33,7 +33,7 @@ final class Outbox {
     private static final int MOST_BYTES = 64 * 1024;
 
     /** With so many calls under way, further ones gather. A request costs as much as some dozen of its calls. */
-    private static final int BUSY = 2;
+    static final int BUSY = 2;
 
     /** After this time the requests under way count as slow, and nobody waits for them any more. */
     private static final long LINGER_MILLIS = 10;
@@ -42,7 +42,7 @@ final class Outbox {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HttpTransport transport;
-    private final Outboxes all;
+    private final Gathering gathering;
     private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
@@ -100,10 +100,10 @@ final class Outbox {
         void failed(Throwable failure);
     }
 
-    Outbox(HttpTransport transport, Outboxes all, Endpoint endpoint) {
+    Outbox(HttpTransport transport, Scheduler scheduler, Gathering gathering, Endpoint endpoint) {
         this.transport = transport;
-        this.all = all;
-        this.scheduler = all.scheduler();
+        this.gathering = gathering;
+        this.scheduler = scheduler;
         this.endpoint = endpoint;
         this.silence = transport.routesKeys()
                 ? new SilenceCheck(
@@ -120,7 +120,7 @@ final class Outbox {
             return;
         }
         waiting.add(call);
-        if (underWay.isEmpty() && waiting.size() == 1 && !all.isGathering()) {
+        if (underWay.isEmpty() && waiting.size() == 1 && !gathering.isOn()) {
             flush();
         } else if (mayLeave()) {
             flushSoon();
@@ -129,8 +129,18 @@ final class Outbox {
         }
     }
 
+    /** Those that wait or are under way, without the slow ones. */
+    int calls() {
+        return waiting.size() + awaitedCalls;
+    }
+
+    /** Whether so many calls are under way that further ones gather. */
+    boolean isBusy() {
+        return awaitedCalls >= BUSY;
+    }
+
     private boolean mayLeave() {
-        return !takesBatches || waiting.size() >= MOST_CALLS || (awaitedCalls < BUSY && !all.isGathering());
+        return !takesBatches || waiting.size() >= MOST_CALLS || (!isBusy() && !gathering.isOn());
     }
 
     private void linger() {
@@ -194,21 +204,22 @@ final class Outbox {
         underWay.add(calls);
         awaited.add(calls);
         awaitedCalls += calls.size();
+        long leftNanos = HttpTransport.nanoTime();
         Future<?> request = probes ? probe() : calls.size() == 1 ? calls.get(0).sendAlone() : send(calls);
         if (silence != null) {
             silence.watch(request);
         }
-        request.onComplete(any -> ended(calls));
+        request.onComplete(any -> ended(calls, leftNanos));
         return calls.size();
     }
 
-    private void ended(List<Call> calls) {
+    private void ended(List<Call> calls, long leftNanos) {
         underWay.remove(calls);
         if (awaited.remove(calls)) {
             awaitedCalls -= calls.size();
         }
         if (calls.size() > 1) {
-            all.batchEnded(calls.size());
+            gathering.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
         }
         if (!waiting.isEmpty()) {
             flushSoon();

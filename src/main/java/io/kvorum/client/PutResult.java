@@ -43,6 +43,6 @@ public record PutResult(
     /** A copy of the whole answer. */
     @Override
     public JsonObject answer() {
-        return answer.copy();
+        return Answers.copy(answer);
     }
 }

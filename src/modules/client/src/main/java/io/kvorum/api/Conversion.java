@@ -5,6 +5,8 @@ import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -61,7 +63,7 @@ final class Conversion {
 
     @SuppressWarnings("unchecked") // long.class is a Class<Long> that cannot cast
     <T> T decode(io.kvorum.version.Value stored, Class<T> type) {
-        Class<?> boxed = MethodType.methodType(type).wrap().returnType();
+        Class<?> boxed = type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
         return (T) boxed.cast(decodeAny(stored, boxed));
     }
 
@@ -125,9 +127,12 @@ final class Conversion {
 
     /** The values among these versions, without the deletes. */
     List<Value> values(List<SiblingView> siblings) {
-        return siblings.stream()
-                .filter(sibling -> !sibling.tombstone())
-                .map(sibling -> new Value(sibling.value(), this))
-                .toList();
+        List<Value> values = new ArrayList<>(siblings.size());
+        for (SiblingView sibling : siblings) {
+            if (!sibling.tombstone()) {
+                values.add(new Value(sibling.value(), this));
+            }
+        }
+        return Collections.unmodifiableList(values);
     }
 }

@@ -1,0 +1,127 @@
+package io.kvorum.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.AnswerJson;
+import io.kvorum.request.Evidence;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.testing.Seeds;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.RandomRecords;
+import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PlainAnswersTest {
+    private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
+    private static final byte[] DAMAGE = "\"\\{}[],:0-9.e x\n\u00e9".getBytes(UTF_8);
+
+    private static HttpCall.Answer answer(byte[] body, String etagHeader) {
+        return new HttpCall.Answer(200, Buffer.buffer(body), "id", etagHeader, false);
+    }
+
+    private static byte[] found(Versioned state) {
+        return AnswerJson.foundWithETag(
+                new ReadAnswer("k", state, EVIDENCE), ContextToken.of(state).encode("k"));
+    }
+
+    private static byte[] written(Versioned state, boolean returnBody) {
+        return AnswerJson.writtenWithETag(
+                new WriteAnswer("k", state, state.maxTimestamp(), EVIDENCE),
+                ContextToken.of(state).encode("k"),
+                returnBody);
+    }
+
+    private static byte[] foundDocument(String document) {
+        return new String(found(Versions.first("k", "node1@1", 1, "v").versioned()), UTF_8)
+                .replace("\"v\"", document)
+                .getBytes(UTF_8);
+    }
+
+    /** Yields whether the answer was plain. */
+    private static boolean assertAsByTheParser(HttpCall.Answer answer) {
+        GetResult read = PlainAnswers.getOrNull("k", answer);
+        if (read != null) {
+            GetResult parsed = Answers.get(answer.tagged(), Documents.spelt(answer.body()));
+            assertThat(read.etag()).isEqualTo(parsed.etag());
+            assertThat(read.answer().encode()).isEqualTo(parsed.answer().encode());
+            assertThat(read).isEqualTo(parsed).hasSameHashCodeAs(parsed);
+        }
+        PutResult put = PlainAnswers.putOrNull("k", answer);
+        if (put != null) {
+            PutResult parsed = Answers.put(answer.tagged(), Documents.spelt(answer.body()));
+            assertThat(put.answer().encode()).isEqualTo(parsed.answer().encode());
+            assertThat(put).isEqualTo(parsed);
+        }
+        return put != null;
+    }
+
+    @Test
+    void the_usual_answers_of_a_node_are_plain() {
+        Versioned lasting = Versions.after(Versions.first("k", "node1@1", 1, "old"), "node2@1", 2, "v")
+                .versioned();
+        Versioned ending = Versions.ending("k", "node1@1", 1, "v", 1_000).versioned();
+
+        assertThat(List.of(found(lasting), found(ending), written(lasting, false), written(ending, true)))
+                .allMatch(body -> assertAsByTheParser(answer(body, null)));
+        assertThat(PlainAnswers.getOrNull("k", answer(found(ending), null)).expires())
+                .isNotNull();
+    }
+
+    @Test
+    void the_etag_of_the_header_holds() {
+        HttpCall.Answer answer = answer(foundDocument("1"), "W/\"node1@1:7\"");
+
+        assertThat(assertAsByTheParser(answer)).isTrue();
+        assertThat(PlainAnswers.getOrNull("k", answer).etag()).isEqualTo("node1@1:7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"19.90", "null", "true", "[]", "{ \"clock\":{\"a\":[1,\n\"},\"]},\"value\":2 }"})
+    void a_document_stays_as_it_is_spelt(String document) {
+        HttpCall.Answer answer = answer(foundDocument(document), null);
+
+        assertThat(assertAsByTheParser(answer)).isTrue();
+        assertThat(PlainAnswers.getOrNull("k", answer).value()).isEqualTo(Value.json(document));
+    }
+
+    @Test
+    void an_answer_about_another_key_or_without_a_value_is_left_to_the_parser() {
+        Versioned state = Versions.first("k", "node1@1", 1, "v").versioned();
+
+        assertThat(PlainAnswers.getOrNull("other", answer(found(state), null))).isNull();
+        assertThat(PlainAnswers.getOrNull("k", answer(written(state, false), null)))
+                .isNull();
+    }
+
+    @Test
+    void whatever_is_taken_for_plain_means_the_same_to_the_parser() {
+        Seeds.forEach(3_000, (random, number) -> {
+            byte[] body = randomBody(random);
+            for (int i = random.nextInt(3); i > 0; i--) {
+                body[random.nextInt(body.length)] = DAMAGE[random.nextInt(DAMAGE.length)];
+            }
+            assertAsByTheParser(answer(body, null));
+        });
+    }
+
+    private static byte[] randomBody(Random random) {
+        Versioned state = random.nextInt(4) == 0
+                ? RandomRecords.versioned(random)
+                : Versions.first("k", "node1@1", 1, RandomRecords.text(random, 1))
+                        .versioned();
+        return switch (random.nextInt(3)) {
+            case 0 -> found(state);
+            case 1 -> written(state, random.nextBoolean());
+            default -> foundDocument("{\"a\":[10,\"b\",{}]}");
+        };
+    }
+}
