@@ -25,6 +25,9 @@ final class Answers {
     /** The header of a list that shows only what the account may read. The option of the same name is about replicas. */
     static final String NARROWED_BY_RIGHTS = "X-Kvorum-Partial";
 
+    static final String ETAG = "etag";
+    static final String EXPIRES = "expires";
+
     private Answers() {}
 
     /** @param documents those of this answer */
@@ -104,7 +107,7 @@ final class Answers {
 
     /** When the value of an answer ends; null when it lasts. */
     static Instant expires(JsonObject answer) {
-        String expires = text(answer, "expires");
+        String expires = text(answer, EXPIRES);
         return expires == null ? null : Instant.parse(expires);
     }
 
@@ -114,7 +117,7 @@ final class Answers {
     }
 
     static String etag(JsonObject answer) {
-        return textOr(answer, "etag", null);
+        return textOr(answer, ETAG, null);
     }
 
     /** A list that was not asked for values tells only how many bytes each sibling has. */

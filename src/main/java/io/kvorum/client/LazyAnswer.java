@@ -25,7 +25,7 @@ final class LazyAnswer extends AbstractMap<String, Object> {
 
     @Override
     public Object get(Object name) {
-        return "etag".equals(name) ? etag : "expires".equals(name) ? expires : parsed().get(name);
+        return Answers.ETAG.equals(name) ? etag : Answers.EXPIRES.equals(name) ? expires : parsed().get(name);
     }
 
     @Override
