@@ -4,15 +4,15 @@ import io.kvorum.port.Scheduler;
 import java.util.function.BooleanSupplier;
 
 /**
- * The short wait after a batch, during which no calls leave. The callers of a batch get their results together, and most make their next
+ * The short wait after a batch, during which only full batches leave. The callers of a batch get their results together, and most make their next
  * calls at once. If the first of these left alone, the batches would get ever smaller. The wait also lets the batches to other endpoints
  * end: batches that leave together share the fsyncs of the replicas. Used on one context.
  */
 final class Gathering {
-    static final long RETURN_MILLIS = 1;
+    private static final long RETURN_MILLIS = 1;
 
     /** An endpoint that is slower than the others costs their calls no more than this. */
-    static final long LONGEST_MILLIS = 4;
+    private static final long LONGEST_MILLIS = 4;
 
     private final Scheduler scheduler;
     private final BooleanSupplier batchIsUnderWay;

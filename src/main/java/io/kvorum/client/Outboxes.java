@@ -15,10 +15,15 @@ final class Outboxes {
     Outboxes(HttpTransport transport, Scheduler scheduler) {
         this.transport = transport;
         this.scheduler = scheduler;
-        this.gathering =
-                new Gathering(scheduler, () -> byEndpoint.values().stream().anyMatch(Outbox::isBusy), () -> List.copyOf(
-                                byEndpoint.values())
-                        .forEach(Outbox::flush));
+        this.gathering = new Gathering(scheduler, this::isAnyBusy, this::flushAll);
+    }
+
+    private boolean isAnyBusy() {
+        return byEndpoint.values().stream().anyMatch(Outbox::isBusy);
+    }
+
+    private void flushAll() {
+        List.copyOf(byEndpoint.values()).forEach(Outbox::flush);
     }
 
     Scheduler scheduler() {

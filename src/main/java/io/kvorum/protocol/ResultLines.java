@@ -67,7 +67,7 @@ final class ResultLines {
 
     /** Whether a line tells of a failure. */
     static boolean isFailure(byte[] line) {
-        return line.length >= FAILED.length && Arrays.equals(line, 0, FAILED.length, FAILED, 0, FAILED.length);
+        return ByteScan.hasAt(line, 0, FAILED);
     }
 
     /** The failure that a line tells of. Only a whole and plain one may say that nothing was applied. */
