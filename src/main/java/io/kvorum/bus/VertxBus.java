@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,21 +160,7 @@ public final class VertxBus implements Bus {
 
         private void write(List<Delivery> message) {
             producer.write(new Deliveries(message))
-                    .onFailure(failure -> each(message, delivery -> delivery.failed(undelivered(address, failure))));
-        }
-    }
-
-    /** What the callback of one asker throws must not leave the others without an answer. */
-    private static void each(List<Delivery> message, Consumer<Delivery> step) {
-        for (Delivery delivery : message) {
-            try {
-                step.accept(delivery);
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "The answer to {} could not be taken",
-                        delivery.question.getClass().getSimpleName(),
-                        e);
-            }
+                    .onFailure(failure -> message.forEach(delivery -> delivery.failed(undelivered(address, failure))));
         }
     }
 
@@ -234,12 +219,9 @@ public final class VertxBus implements Bus {
 
     @Override
     public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
-        return vertx.eventBus()
-                        .localConsumer(
-                                address,
-                                message -> each(
-                                        ((Deliveries) message.body()).all(), delivery -> answer(delivery, handler)))
-                ::unregister;
+        return vertx.eventBus().localConsumer(address, message -> ((Deliveries) message.body())
+                .all()
+                .forEach(delivery -> answer(delivery, handler)))::unregister;
     }
 
     private static void answer(Delivery delivery, Function<Question<?>, Future<?>> handler) {
