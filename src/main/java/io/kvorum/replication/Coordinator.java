@@ -42,6 +42,7 @@ public final class Coordinator {
     private final Hints hints;
     private final ReadCoordination.Shared reads;
     private final ListCoordination.Shared lists;
+    private final WriteFanOut copies;
     private final Rounds rounds;
 
     /** @param layout the one in force */
@@ -60,9 +61,10 @@ public final class Coordinator {
                 new ReadRepair(settings, ports),
                 new ReplicaPace(settings.peerTimeoutMillis()),
                 largeReads,
-                new DeferredFetches(ports.scheduler()));
+                new DeferredCalls(ports.scheduler(), ReadCoordination.BUSY_READS));
         this.lists = new ListCoordination.Shared(
                 new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
+        this.copies = new WriteFanOut(settings.self(), ports);
         this.rounds = rounds;
     }
 
@@ -144,7 +146,7 @@ public final class Coordinator {
     }
 
     private Future<WriteAnswer> toReplicas(WriteRequest request, Quorum quorum, Layout asOf) {
-        WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints);
+        WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints, copies);
         return write.start().transform((met, failure) -> {
             if (failure == null) {
                 return onReplicasInForce(request, asOf, met);

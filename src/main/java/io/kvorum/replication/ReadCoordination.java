@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * of its key together, not only those that happened to be asked first.
  */
 final class ReadCoordination {
+    /** With so many reads under way, the fetches that only serve read repair are deferred. */
+    static final int BUSY_READS = 4;
+
     private final ReadRequest request;
     private final List<String> order;
     private final Quorum quorum;
@@ -60,7 +63,7 @@ final class ReadCoordination {
     private LargeReads.Turn turn;
 
     /** What all reads of one coordinator have in common. */
-    record Shared(ReadRepair repair, ReplicaPace pace, LargeReads largeReads, DeferredFetches deferred) {}
+    record Shared(ReadRepair repair, ReplicaPace pace, LargeReads largeReads, DeferredCalls deferred) {}
 
     ReadCoordination(
             ReadRequest request,
@@ -89,8 +92,8 @@ final class ReadCoordination {
     }
 
     Future<ReadAnswer> start() {
-        shared.deferred().readBegan();
-        answer.future().onComplete(ended -> shared.deferred().readEnded());
+        shared.deferred().requestBegan();
+        answer.future().onComplete(ended -> shared.deferred().requestEnded());
         if (order.get(0).equals(settings.self())) {
             look(Record.SMALL_BYTES);
         } else {

@@ -26,6 +26,7 @@ final class WriteCoordination {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Hints hints;
+    private final WriteFanOut copies;
     private final WriteTally tally;
     private final int required;
     private final Quorum quorum;
@@ -33,6 +34,10 @@ final class WriteCoordination {
     private final Promise<WriteAnswer> answer = Promise.promise();
     private Scheduler.Cancellable deadline = () -> {};
     private final List<String> missedBy = new ArrayList<>(0);
+
+    /** The replicas whose copies were deferred. */
+    private List<String> spare = List.of();
+
     private Minted minted;
     private boolean maybeApplied;
     private boolean reserved;
@@ -44,7 +49,8 @@ final class WriteCoordination {
             QuorumSpec spec,
             ReplicationSettings settings,
             ReplicationPorts ports,
-            Hints hints) {
+            Hints hints,
+            WriteFanOut copies) {
         this.request = request;
         this.replicas = quorum.nodes();
         this.required = quorum.required();
@@ -53,10 +59,12 @@ final class WriteCoordination {
         this.settings = settings;
         this.ports = ports;
         this.hints = hints;
+        this.copies = copies;
         this.tally = new WriteTally(quorum);
     }
 
     Future<WriteAnswer> start() {
+        copies.count(answer.future());
         ports.replicas().mint(request).onComplete(this::fanOut, answer::tryFail);
         return answer.future();
     }
@@ -74,6 +82,7 @@ final class WriteCoordination {
     private void fanOut(Minted written) {
         minted = written;
         deadline = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::expired);
+        spare = copies.spare(quorum);
         for (String node : replicas) {
             if (node.equals(settings.self())) {
                 written.durable()
@@ -98,7 +107,15 @@ final class WriteCoordination {
     private void send(String node) {
         // A peer's call gets its own time, not the client's: the write is wanted there even when the client is gone.
         long until = ports.nanosIn(settings.peerTimeoutMillis());
-        ports.replicas()
+        if (lastFailure == null && spare.contains(node)) {
+            copies.defer(node, () -> guarded(() -> store(node, until)));
+        } else {
+            copies.send(node, () -> store(node, until));
+        }
+    }
+
+    private Future<Void> store(String node, long until) {
+        return ports.replicas()
                 .store(node, minted.record(), until)
                 .onComplete(done -> guarded(() -> ended(node, done.cause())));
     }
@@ -109,6 +126,9 @@ final class WriteCoordination {
             missedBy.add(node);
         }
         count(node, failure);
+        if (failure != null) {
+            copies.hurry(spare);
+        }
     }
 
     /** Ends the request with the bug that a step met: what a callback throws may be heard by nobody. */

@@ -48,7 +48,7 @@ class ReadCoordinationTest {
     /** Answers a read that began while many others waited. */
     private void answerReadAmongMany() {
         node.replicas.lookShows(known);
-        for (int i = 1; i < DeferredFetches.BUSY_READS; i++) {
+        for (int i = 1; i < ReadCoordination.BUSY_READS; i++) {
             node.read();
         }
         node.replicas.answerAtOnce("node2", recent);
@@ -67,10 +67,10 @@ class ReadCoordinationTest {
 
     @Test
     void a_fetch_waits_its_own_time_for_company_although_earlier_ones_have_left_meanwhile() {
-        DeferredFetches deferred = new DeferredFetches(node.time.scheduler());
+        DeferredCalls deferred = new DeferredCalls(node.time.scheduler(), ReadCoordination.BUSY_READS);
         List<String> sent = new ArrayList<>();
         deferred.add("node2", () -> sent.add("first"));
-        node.time.advance(DeferredFetches.LONGEST_MILLIS - 1);
+        node.time.advance(DeferredCalls.LONGEST_MILLIS - 1);
         deferred.send("node2");
         deferred.add("node2", () -> sent.add("second"));
 
@@ -84,7 +84,7 @@ class ReadCoordinationTest {
         answerReadAmongMany();
         node.replicas.answerAtOnce("node3", old);
 
-        node.time.advance(DeferredFetches.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.LONGEST_MILLIS);
 
         assertThat(node.replicas.storedAt()).containsExactly("node3");
     }

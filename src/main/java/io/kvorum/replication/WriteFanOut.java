@@ -1,0 +1,114 @@
+package io.kvorum.replication;
+
+import io.kvorum.quorum.Quorum;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Decides when the copies of a write leave. A busy coordinator calls only as many peers at once as W needs, and takes them in turn. The
+ * other copies go with the next call to their peers, which with N=3 and W=2 halves the calls and the peers' fsyncs. To the rest of the
+ * protocol a deferred copy is only a slow message. Used on one loop.
+ */
+final class WriteFanOut {
+    static final int BUSY_WRITES = 8;
+
+    /** A write does not rely on a peer that takes so many times as long as another, such as one in a distant zone. */
+    private static final int SLOW = 2;
+
+    /** Each sample moves a peer's smoothed time by an eighth of the difference. */
+    private static final int SMOOTHING = 8;
+
+    private final String self;
+    private final ReplicationPorts ports;
+    private final DeferredCalls deferred;
+
+    /** The peers that get a call in this turn of the loop anyway. */
+    private final List<String> called = new ArrayList<>();
+
+    /** Those of {@link #called} whose next copy is timed. */
+    private final List<String> untimed = new ArrayList<>();
+
+    /** How long each peer usually takes to store a copy. */
+    private final Map<String, Long> smoothedNanos = new HashMap<>();
+
+    /** Whether one of {@link #called} is slow, suspected or down. No copy waits then. */
+    private boolean callsAll;
+
+    WriteFanOut(String self, ReplicationPorts ports) {
+        this.self = self;
+        this.ports = ports;
+        this.deferred = new DeferredCalls(ports.scheduler(), BUSY_WRITES);
+    }
+
+    /** Counts a write until it has its answer. */
+    void count(Future<?> answer) {
+        deferred.requestBegan();
+        answer.onComplete(ended -> deferred.requestEnded());
+    }
+
+    /** The replicas whose copies of a write may wait. With W=1 none may, or the acknowledged write would be longer on one disk alone. */
+    List<String> spare(Quorum quorum) {
+        if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2 || callsAll) {
+            return List.of();
+        }
+        List<String> spare = new ArrayList<>(quorum.replicas());
+        spare.remove(self);
+        spare.removeAll(called);
+        while (quorum.replicas().size() - spare.size() < quorum.required()) {
+            deferred.prefer(spare, 0);
+            String next = spare.remove(0);
+            call(next);
+            if (isUnreliable(next, spare)) {
+                callsAll = true;
+                spare.forEach(this::call);
+                return List.of();
+            }
+        }
+        return spare;
+    }
+
+    private boolean isUnreliable(String node, List<String> others) {
+        long nanos = smoothedNanos.getOrDefault(node, 0L);
+        for (String other : others) {
+            if (nanos > SLOW * smoothedNanos.getOrDefault(other, 0L)) {
+                return true;
+            }
+        }
+        return !ports.replicas().admits(node) || ports.replicas().suspects(node);
+    }
+
+    private void call(String node) {
+        if (called.isEmpty()) {
+            ports.scheduler().after(0, () -> {
+                called.clear();
+                callsAll = false;
+            });
+        }
+        called.add(node);
+        untimed.add(node);
+    }
+
+    /** Sends a copy now, behind those that wait for its peer. */
+    void send(String node, Supplier<Future<Void>> copy) {
+        deferred.send(node);
+        Future<Void> stored = copy.get();
+        if (untimed.remove(node)) {
+            long since = ports.clock().nanoTime();
+            stored.onSuccess(done -> smoothedNanos.merge(
+                    node, ports.clock().nanoTime() - since, (usual, took) -> usual + (took - usual) / SMOOTHING));
+        }
+    }
+
+    void defer(String node, Runnable copy) {
+        deferred.add(node, copy);
+    }
+
+    /** Sends the copies that wait for these peers, because a quorum needs one of them after all. */
+    void hurry(List<String> nodes) {
+        nodes.forEach(deferred::send);
+    }
+}
