@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import java.util.Arrays;
 import io.kvorum.json.ByteScan;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
@@ -63,8 +64,7 @@ final class BatchResults {
             } else if (next == '{' && depth++ == 0) {
                 from = at;
             } else if (next == '}' && depth > 0 && --depth == 0) {
-                gather(piece, from, at + 1);
-                reader.accept(cut());
+                reader.accept(cut(whole(piece, from, at + 1)));
             }
         }
         if (depth > 0) {
@@ -78,8 +78,19 @@ final class BatchResults {
         length += to - from;
     }
 
-    private Result cut() {
+    /** The result that ends with this part of a piece. Most begin in the same piece. */
+    private byte[] whole(byte[] piece, int from, int to) {
+        if (length == 0) {
+            length = to - from;
+            return Arrays.copyOfRange(piece, from, to);
+        }
+        gather(piece, from, to);
         byte[] json = gathered.toByteArray();
+        gathered.reset();
+        return json;
+    }
+
+    private Result cut(byte[] json) {
         int item = 0;
         // The body begins with the byte before this one, which becomes its brace.
         int members = 1;
@@ -94,7 +105,6 @@ final class BatchResults {
         int start = members + (isOk ? OK.length : 0) - 1;
         json[start] = '{';
         boolean tooLong = length - start > mostBytes;
-        gathered.reset();
         length = 0;
         int size = json.length - start;
         return new Result(

@@ -72,21 +72,26 @@ final class KeyRouting {
 
     /** All endpoints, the replicas of the key first. It goes by what is known now, and waits for no answer. */
     List<Endpoint> preferredBy(String key) {
-        return ranked(key, KeyHash.hash(key));
+        long position = KeyHash.hash(key);
+        return ranked(position, position);
     }
 
     /** As {@link #preferredBy}, but all keys rank their replicas alike, in an order that the number decides. */
     List<Endpoint> preferredInRun(String key, int run) {
-        return ranked(key, Integer.toUnsignedLong(run));
+        return ranked(KeyHash.hash(key), Integer.toUnsignedLong(run));
     }
 
-    private List<Endpoint> ranked(String key, long position) {
+    private boolean holds(Endpoint endpoint, long position) {
+        KeyRanges ranges = held.get(endpoint);
+        return ranges == null || ranges.contains(position);
+    }
+
+    /** @param draw decides the order among the replicas */
+    private List<Endpoint> ranked(long position, long draw) {
         refreshIfDue();
         List<Rank> ranks = new ArrayList<>(targets.size());
         for (Target target : targets) {
-            KeyRanges ranges = held.get(target.endpoint());
-            ranks.add(new Rank(
-                    target.endpoint(), ranges != null && !ranges.contains(key), mix(target.seed() << 32 | position)));
+            ranks.add(new Rank(target.endpoint(), !holds(target.endpoint(), position), mix(target.seed() << 32 | draw)));
         }
         Collections.sort(ranks);
         List<Endpoint> order = new ArrayList<>(ranks.size());

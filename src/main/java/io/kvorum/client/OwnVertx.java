@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -33,8 +35,10 @@ final class OwnVertx {
     });
     private final Callbacks callbacks = new Callbacks(threads);
 
-    /** A closed Vert.x fires no timeouts, so {@link #close} has to end these. */
-    private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
+    /** A closed Vert.x fires no timeouts, so {@link #close} has to end these. They have numbers, because an identity hash is a call into the JVM. */
+    private final Map<Long, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+
+    private final AtomicLong begun = new AtomicLong();
 
     private final Set<Supplier<Future<Void>>> beforeClose = ConcurrentHashMap.newKeySet();
 
@@ -101,18 +105,24 @@ final class OwnVertx {
         callbacks.execute(callback);
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are told apart by identity
     <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
+        Long number = begun.getAndIncrement();
         // In this order, either close() sees the request or the request sees that it is too late.
-        inFlight.add(answer);
+        inFlight.put(number, answer);
         Future.succeededFuture()
                 .compose(now -> closed.get()
                         ? Future.<T>failedFuture(
                                 new IllegalStateException("The connection is closed; KvClient.connect makes a new one"))
                         : request.get())
-                .onComplete(answer::complete, answer::completeExceptionally)
-                .onComplete(any -> inFlight.remove(answer));
+                .onComplete((result, failure) -> {
+                    if (failure == null) {
+                        answer.complete(result);
+                    } else {
+                        answer.completeExceptionally(failure);
+                    }
+                    inFlight.remove(number);
+                });
         return answer;
     }
 
@@ -124,8 +134,8 @@ final class OwnVertx {
             return;
         }
         watches.close();
-        awaitAll(inFlight.stream(), patience);
-        inFlight.forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
+        awaitAll(inFlight.values().stream(), patience);
+        inFlight.values().forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
         vertx.close().toCompletionStage().toCompletableFuture().join();
         threads.shutdown();
     }

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
@@ -63,8 +64,10 @@ final class SharedBatch {
 
     /** The result completes when the request has ended, and never fails. */
     Future<End> send() {
-        long patience =
-                calls.stream().mapToLong(Outbox.Call::patienceMillis).max().orElseThrow();
+        long patience = 0;
+        for (Outbox.Call call : calls) {
+            patience = Math.max(patience, call.patienceMillis());
+        }
         RequestOptions options = transport
                 .requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
                 .setConnectTimeout(patience);
@@ -86,14 +89,14 @@ final class SharedBatch {
     }
 
     private Future<Void> sendOn(HttpClientRequest request) {
-        Buffer body = Buffer.buffer();
+        ByteArrayBuilder body = new ByteArrayBuilder();
         for (Outbox.Call call : calls) {
             if (call.isWanted()) {
                 int place = items.size();
                 items.add(call);
                 awaited++;
-                body.appendByte((byte) (place == 0 ? '[' : ','))
-                        .appendBytes(BatchItems.json(call.request(), call.nodeDeadline()));
+                body.write(place == 0 ? '[' : ',');
+                body.write(BatchItems.json(call.request(), call.nodeDeadline()));
                 call.sent(requestId, () -> abandon(place, request));
             }
         }
@@ -101,7 +104,8 @@ final class SharedBatch {
             request.reset();
             return Future.succeededFuture();
         }
-        return request.send(body.appendByte((byte) ']'))
+        body.write(']');
+        return request.send(Buffer.buffer(body.toByteArray()))
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport

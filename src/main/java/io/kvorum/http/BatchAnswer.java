@@ -6,7 +6,7 @@ import io.kvorum.json.JsonBytes;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.io.ByteArrayOutputStream;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.util.List;
 import java.util.function.Function;
 
@@ -44,7 +44,7 @@ final class BatchAnswer implements Batch.Transport {
     private final boolean array;
     private final Batch batch;
     private final Promise<Answer> answer = Promise.promise();
-    private final ByteArrayOutputStream ready = new ByteArrayOutputStream();
+    private final ByteArrayBuilder ready = new ByteArrayBuilder();
     /** Null while the answers keep the order of the items. */
     private Scheduler scheduler;
 
@@ -124,10 +124,10 @@ final class BatchAnswer implements Batch.Transport {
             });
         }
         if (array) {
-            ready.writeBytes(begun ? NEXT : OPEN);
+            ready.write(begun ? NEXT : OPEN);
             ready.write(line, 0, line.length - 1);
         } else {
-            ready.writeBytes(JsonBytes.inOneLine(line));
+            ready.write(JsonBytes.inOneLine(line));
         }
         begun = true;
         tell(false);
@@ -141,7 +141,7 @@ final class BatchAnswer implements Batch.Transport {
     private void tell(boolean starving) {
         boolean done = source.isOver() && batch.isIdle();
         if (done && array && !closed) {
-            ready.writeBytes(begun ? CLOSE : EMPTY);
+            ready.write(begun ? CLOSE : EMPTY);
             closed = true;
         }
         boolean due = ready.size() > 0 && (gathering == null || ready.size() >= SHORT_BYTES);

@@ -32,8 +32,9 @@ public final class ByteScan {
             long eight = (long) EIGHT.get(bytes, at);
             long high = eight & HIGH_BITS;
             long control = (eight - SPACES) & ~eight & HIGH_BITS;
-            if ((high | control | zeros(eight ^ QUOTES) | zeros(eight ^ BACKSLASHES) | zeros(eight ^ DELETES)) != 0) {
-                break;
+            long found = high | control | zeros(eight ^ QUOTES) | zeros(eight ^ BACKSLASHES) | zeros(eight ^ DELETES);
+            if (found != 0) {
+                return at + first(found);
             }
             at += Long.BYTES;
         }
@@ -48,11 +49,20 @@ public final class ByteScan {
         return (eight - ONES) & ~eight & HIGH_BITS;
     }
 
+    /** The place of the first byte that is marked. A borrow may mark bytes behind it wrongly, but none before. */
+    private static int first(long marks) {
+        return Long.numberOfTrailingZeros(marks) / Byte.SIZE;
+    }
+
     /** Where the byte is first, {@code to} when it is nowhere. */
     public static int indexOf(byte[] bytes, int from, int to, byte wanted) {
         long pattern = (wanted & 0xff) * ONES;
         int at = from;
-        while (at <= to - Long.BYTES && zeros((long) EIGHT.get(bytes, at) ^ pattern) == 0) {
+        while (at <= to - Long.BYTES) {
+            long found = zeros((long) EIGHT.get(bytes, at) ^ pattern);
+            if (found != 0) {
+                return at + first(found);
+            }
             at += Long.BYTES;
         }
         while (at < to && bytes[at] != wanted) {

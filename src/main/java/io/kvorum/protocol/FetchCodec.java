@@ -76,7 +76,7 @@ public final class FetchCodec {
     public static Buffer encodeRequest(List<Asked> asked) {
         PlainJson body = new PlainJson(80 * asked.size());
         for (Asked one : asked) {
-            byte[] key = JsonStringEncoder.getInstance().quoteAsUTF8(one.key());
+            byte[] key = escaped(one.key());
             if (one.held() == null) {
                 body.put('"');
                 body.put(key);
@@ -85,11 +85,18 @@ public final class FetchCodec {
                 body.put(HELD);
                 body.put(key);
                 body.put(DIGEST);
-                body.put(one.held().digest().toString().getBytes(StandardCharsets.ISO_8859_1));
+                body.put(one.held().digest().ascii());
                 body.put(HELD_END);
             }
         }
         return Buffer.buffer(body.length()).appendBytes(body.bytes(), 0, body.length());
+    }
+
+    private static byte[] escaped(String key) {
+        byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
+        return ByteScan.plainEnd(utf8, 0, utf8.length) == utf8.length
+                ? utf8
+                : JsonStringEncoder.getInstance().quoteAsUTF8(key);
     }
 
     /**

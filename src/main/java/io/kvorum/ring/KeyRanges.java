@@ -90,7 +90,8 @@ public final class KeyRanges {
         return Arrays.stream(borders).filter(border -> border < KeyHash.POSITIONS);
     }
 
-    boolean contains(long position) {
+    /** @param position of a key, see {@link KeyHash} */
+    public boolean contains(long position) {
         int found = Arrays.binarySearch(borders, position);
         int passed = found >= 0 ? found + 1 : -found - 1;
         return passed % 2 == 1;

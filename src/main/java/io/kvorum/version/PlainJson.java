@@ -90,11 +90,16 @@ public final class PlainJson {
     /** Puts a text, without quotes. */
     public void putText(String text) {
         ensure(text.length());
+        byte[] into = bytes;
+        int from = at;
+        int allBits = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            plain &= ByteScan.isPlain(c);
-            bytes[at++] = (byte) c;
+            allBits |= c;
+            into[from + i] = (byte) c;
         }
+        at = from + text.length();
+        plain &= allBits <= Byte.MAX_VALUE && ByteScan.plainEnd(into, from, at) == at;
     }
 
     /** Puts a number that is not negative. */

@@ -1,5 +1,6 @@
 package io.kvorum.version;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
@@ -13,6 +14,9 @@ import java.util.HexFormat;
  */
 public record RecordDigest(long high, long low) {
     private static final int DIGITS = 16;
+
+    /** {@link HexFormat} takes a branch for each digit, which no processor predicts for a hash. */
+    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     /** Characters of {@link #toString}. */
     public static final int TEXT_LENGTH = 2 * DIGITS;
@@ -35,7 +39,16 @@ public record RecordDigest(long high, long low) {
     /** 32 hexadecimal digits. */
     @Override
     public String toString() {
-        HexFormat hex = HexFormat.of();
-        return hex.toHexDigits(high) + hex.toHexDigits(low);
+        return new String(ascii(), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The bytes of {@link #toString}. */
+    public byte[] ascii() {
+        byte[] text = new byte[TEXT_LENGTH];
+        for (int i = 0, shift = Long.SIZE - 4; i < DIGITS; i++, shift -= 4) {
+            text[i] = HEX[(int) (high >>> shift) & 0xf];
+            text[DIGITS + i] = HEX[(int) (low >>> shift) & 0xf];
+        }
+        return text;
     }
 }
