@@ -12,6 +12,8 @@ from measure import load_of, warm
 from report import progress
 
 CALLS = 64
+# Code that runs once for each batch becomes hot late, so one quiet slice is often followed by busy ones.
+QUIET_SLICES = 5
 
 
 def processes_of(subject: Any) -> Any:
@@ -34,13 +36,15 @@ def settle(subject: Any, ops: tuple[str, ...], options: Any) -> None:
     """Sends all kinds of request until the compilers rest, for at most as long as other modes settle."""
     processes = processes_of(subject)
     deadline = time.monotonic() + options.settle * subject.nodes * len(ops)
+    quiet = 0
     with compilers_first(processes) if subject.load != "etcd" else contextlib.nullcontext():
         while True:
             with compiling(processes) as found:
                 for op in ops:
                     warm(subject, load_of(options, op, CALLS), options.warmup)
             progress(f"{subject.name}: compilers take {found['compiling_percent']:.0f}%")
-            if found["compiling_percent"] < 100 * builds.COMPILING:
+            quiet = quiet + 1 if found["compiling_percent"] < 100 * builds.COMPILING else 0
+            if quiet == QUIET_SLICES:
                 return
             if time.monotonic() > deadline:
                 progress(f"{subject.name}: the compilers do not rest yet, so its figures are too low: raise --settle")
