@@ -49,7 +49,7 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
             new OptionalType<>(new IntegerType(1, 65)),
             (Long) null,
             "Threads that serve requests. With several, one has the store and the others take the connections. Without a number: 1 below"
-                    + " four processors or inside an application, else 1 + half of the processors, at most 9.");
+                    + " four processors or inside an application, else 1 + half of the processors, at most 9, and fewer with less than 2 GiB of heap.");
 
     public NodeConfig {
         Objects.requireNonNull(id, "id");

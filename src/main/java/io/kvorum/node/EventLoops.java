@@ -17,10 +17,13 @@ import java.util.stream.IntStream;
  */
 public final class EventLoops {
     /** With fewer, a hop between threads costs more than another loop adds. */
-    private static final int LEAST_PROCESSORS = 4;
+    private static final int LEAST_FRONT_LOOPS = 2;
 
     /** Beyond this the home loop is the limit. */
     private static final int MOST_FRONT_LOOPS = 8;
+
+    /** Each loop keeps buffers off the heap. A small container on a large host has no room for those of eight. */
+    private static final long HEAP_BYTES_PER_FRONT_LOOP = 256L << 20;
 
     private final Vertx vertx;
     private final EventLoopGroup group;
@@ -38,8 +41,9 @@ public final class EventLoops {
     }
 
     /** For a node that has a process of its own. Half of the processors are left to the kernel, the disk, the log and the collector. */
-    public static int suitedTo(int processors) {
-        return processors < LEAST_PROCESSORS ? 1 : 1 + Math.min(MOST_FRONT_LOOPS, processors / 2);
+    public static int suitedTo(int processors, long heapBytes) {
+        int fronts = (int) Math.min(Math.min(MOST_FRONT_LOOPS, processors / 2), heapBytes / HEAP_BYTES_PER_FRONT_LOOP);
+        return fronts < LEAST_FRONT_LOOPS ? 1 : 1 + fronts;
     }
 
     int count() {

@@ -69,6 +69,21 @@ class JvmOptionsTest {
                 .endsWith(mib);
     }
 
+    @Test
+    void a_host_with_many_processors_adds_no_compilers_to_a_container() throws IOException {
+        Process java = new ProcessBuilder(
+                        Java.executable(),
+                        "@deploy/jvm.options",
+                        "-XX:MaxRAM=1g",
+                        "-XX:ActiveProcessorCount=64",
+                        "-XX:+PrintFlagsFinal",
+                        "-version")
+                .start();
+
+        assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .containsPattern(" CICompilerCount += 2 ");
+    }
+
     static final class PrintMachine {
         public static void main(String[] arguments) {
             System.out.println(MachineMemory.ofThisJvm().bytes() >> 20);
