@@ -113,7 +113,9 @@ final class NodeLauncher implements ServerLauncher {
         NodeRun run = NodeRun.begin();
         int eventLoops = Objects.requireNonNullElse(
                 config.node().eventLoops(),
-                EventLoops.suitedTo(Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory()));
+                EventLoops.suitedTo(
+                        Runtime.getRuntime().availableProcessors(),
+                        Runtime.getRuntime().maxMemory()));
         Vertx vertx;
         try {
             vertx = Transports.start(config.http().transport(), transport -> newVertx(transport, eventLoops));

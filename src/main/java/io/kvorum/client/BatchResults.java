@@ -1,12 +1,12 @@
 package io.kvorum.client;
 
-import java.util.Arrays;
 import io.kvorum.json.ByteScan;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**

@@ -91,7 +91,8 @@ final class KeyRouting {
         refreshIfDue();
         List<Rank> ranks = new ArrayList<>(targets.size());
         for (Target target : targets) {
-            ranks.add(new Rank(target.endpoint(), !holds(target.endpoint(), position), mix(target.seed() << 32 | draw)));
+            ranks.add(
+                    new Rank(target.endpoint(), !holds(target.endpoint(), position), mix(target.seed() << 32 | draw)));
         }
         Collections.sort(ranks);
         List<Endpoint> order = new ArrayList<>(ranks.size());

@@ -1,7 +1,5 @@
 package io.kvorum.client;
 
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -10,6 +8,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 

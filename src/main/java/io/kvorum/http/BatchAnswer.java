@@ -1,12 +1,12 @@
 package io.kvorum.http;
 
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.kvorum.gateway.Batch;
 import io.kvorum.gateway.BatchItem;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.util.List;
 import java.util.function.Function;
 

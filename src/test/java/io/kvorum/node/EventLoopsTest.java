@@ -37,12 +37,14 @@ class EventLoopsTest {
 
     @Test
     void a_small_machine_gets_one_loop_and_a_large_one_no_more_than_the_home_loop_can_feed() {
-        assertThat(IntStream.of(1, 3, 4, 8, 16, 128).map(processors -> EventLoops.suitedTo(processors, 8L << 30))).containsExactly(1, 1, 3, 5, 9, 9);
+        assertThat(IntStream.of(1, 3, 4, 8, 16, 128).map(processors -> EventLoops.suitedTo(processors, 8L << 30)))
+                .containsExactly(1, 1, 3, 5, 9, 9);
     }
 
     @Test
     void a_small_container_on_a_large_host_gets_only_the_loops_that_its_memory_has_room_for() {
-        assertThat(IntStream.of(307, 511, 614, 1228, 2048).map(heapMib -> EventLoops.suitedTo(64, (long) heapMib << 20)))
+        assertThat(IntStream.of(307, 511, 614, 1228, 2048)
+                        .map(heapMib -> EventLoops.suitedTo(64, (long) heapMib << 20)))
                 .containsExactly(1, 1, 3, 5, 9);
     }
 

@@ -27,7 +27,8 @@ class WriteFanOutTest {
     }
 
     private List<Future<WriteAnswer>> writeInOneTurn(int count) {
-        List<Future<WriteAnswer>> writes = Stream.generate(node::write).limit(count).toList();
+        List<Future<WriteAnswer>> writes =
+                Stream.generate(node::write).limit(count).toList();
         node.time.runDue();
         return writes;
     }
@@ -62,7 +63,9 @@ class WriteFanOutTest {
         writeInOneTurn(1);
         node.time.advance(DeferredCalls.LONGEST_MILLIS);
 
-        assertThat(node.replicas.stores()).extracting(call -> call.deadlineNanos()).containsExactly(deadline, deadline);
+        assertThat(node.replicas.stores())
+                .extracting(call -> call.deadlineNanos())
+                .containsExactly(deadline, deadline);
     }
 
     @Test
