@@ -90,7 +90,7 @@ public final class KeyRanges {
         return Arrays.stream(borders).filter(border -> border < KeyHash.POSITIONS);
     }
 
-    /** @param position of a key, see {@link KeyHash} */
+    /** Whether it has the keys at this position, see {@link KeyHash}. */
     public boolean contains(long position) {
         int found = Arrays.binarySearch(borders, position);
         int passed = found >= 0 ? found + 1 : -found - 1;
