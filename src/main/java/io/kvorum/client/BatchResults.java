@@ -81,7 +81,7 @@ final class BatchResults {
     /** The result that ends with this part of a piece. Most begin in the same piece. */
     private byte[] whole(byte[] piece, int from, int to) {
         if (length == 0) {
-            length = to - from;
+            length = (long) to - from;
             return Arrays.copyOfRange(piece, from, to);
         }
         gather(piece, from, to);
