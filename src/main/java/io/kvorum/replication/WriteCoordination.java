@@ -64,8 +64,9 @@ final class WriteCoordination {
     }
 
     Future<WriteAnswer> start() {
+        Future<Minted> minting = ports.replicas().mint(request);
         copies.count(answer.future());
-        ports.replicas().mint(request).onComplete(this::fanOut, answer::tryFail);
+        minting.onComplete(this::fanOut, answer::tryFail);
         return answer.future();
     }
 
