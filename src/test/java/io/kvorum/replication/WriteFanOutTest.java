@@ -3,9 +3,11 @@ package io.kvorum.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.WriteAnswer;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -130,6 +132,23 @@ class WriteFanOutTest {
 
         node.write(QuorumLevel.ALL);
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node3", "node2", "node3");
+    }
+
+    @Test
+    void no_replica_is_spare_during_a_move_or_when_the_chosen_peer_is_down() {
+        WriteFanOut copies = new WriteFanOut(
+                "node1", new ReplicationPorts(node.replicas, node.time.clock(), node.time.scheduler(), node.events));
+        for (int i = 0; i < WriteFanOut.BUSY_WRITES; i++) {
+            copies.count(Promise.promise().future());
+        }
+        Quorum quorum = new Quorum(List.of("node1", "node2", "node3"), 2);
+        assertThat(copies.spare(quorum)).containsExactly("node3");
+        assertThat(copies.spare(new Quorum(quorum.replicas(), 2, quorum))).isEmpty();
+
+        node.time.runDue();
+        node.replicas.markDown("node2");
+
+        assertThat(copies.spare(quorum)).isEmpty();
     }
 
     @Test
