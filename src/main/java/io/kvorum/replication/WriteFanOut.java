@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides when the copies of a write leave. A busy coordinator calls only as many peers at once as W needs, and takes them in turn. The
- * other copies go with the next call to their peers, which with N=3 and W=2 halves the calls and the peers' fsyncs. To the rest of the
+ * other copies go with the next call to their peers, which with N=3 and W=2 halves the calls. To the rest of the
  * protocol a deferred copy is only a slow message. Used on one loop.
  */
 final class WriteFanOut {

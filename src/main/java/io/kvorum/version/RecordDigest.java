@@ -14,8 +14,6 @@ import java.util.HexFormat;
  */
 public record RecordDigest(long high, long low) {
     private static final int DIGITS = 16;
-
-    /** {@link HexFormat} takes a branch for each digit, which no processor predicts for a hash. */
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     /** Characters of {@link #toString}. */
@@ -42,7 +40,7 @@ public record RecordDigest(long high, long low) {
         return new String(ascii(), StandardCharsets.ISO_8859_1);
     }
 
-    /** The bytes of {@link #toString}. */
+    /** The bytes of {@link #toString}, for a fetch, which needs no string of them. */
     public byte[] ascii() {
         byte[] text = new byte[TEXT_LENGTH];
         for (int i = 0, shift = Long.SIZE - 4; i < DIGITS; i++, shift -= 4) {
