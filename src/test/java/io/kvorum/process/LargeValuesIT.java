@@ -42,7 +42,8 @@ class LargeValuesIT {
             LocalNode.startAll(nodes);
             LocalNode asked = nodes.get(0);
             for (int i = 0; i < VALUES; i++) {
-                assertThat(asked.api().put("large" + i, VALUE).status()).isEqualTo(200);
+                NodeApi.Answer written = asked.api().put("large" + i, VALUE);
+                assertThat(written.status()).as(written::text).isEqualTo(200);
             }
             assertThat(asked.api().put("small", "s").status()).isEqualTo(200);
 

@@ -1,5 +1,7 @@
 package io.kvorum.process;
 
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestLoops;
@@ -12,6 +14,10 @@ import java.util.Map;
 
 /** A node with an address and a data directory of its own, that can be started again and again as one process after another. */
 final class LocalNode implements AutoCloseable {
+    /** On a busy machine the first calls between new JVMs take longer than the default deadlines. */
+    private static final Map<String, String> PATIENT =
+            Map.of("quorum.timeoutMs", "15000", "quorum.peerTimeoutMs", "10000");
+
     private final Path directory;
     private final NodeApi api;
     private final List<String> arguments;
@@ -66,9 +72,15 @@ final class LocalNode implements AutoCloseable {
         process.awaitReady(api);
     }
 
+    /** Returns once the nodes reach each other. A node that is ready may still take those for down that started after it. */
     static void startAll(List<LocalNode> nodes) {
-        nodes.forEach(LocalNode::start);
+        nodes.forEach(node -> node.start(PATIENT));
         nodes.forEach(LocalNode::awaitReady);
+        await("all nodes serve and reach each other")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> nodes.stream()
+                        .map(LocalNode::api)
+                        .allMatch(api -> api.ask("/health/serving").status() == 200 && api.reaches(nodes.size())));
     }
 
     NodeApi api() {
