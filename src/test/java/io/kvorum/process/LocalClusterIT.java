@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +49,10 @@ class LocalClusterIT {
     @Tag("long")
     void one_node_is_stopped_and_killed_and_started_while_the_others_go_on() throws Exception {
         succeeds("start");
+        for (int node = 0; node < 3; node++) {
+            NodeApi.Answer serving = NodeApi.onLoopback(port + node).ask("/health/serving");
+            assertThat(serving.status()).as(serving::text).isEqualTo(200);
+        }
         String pid = Files.readString(directory.resolve("node3.pid")).strip();
         // They outlive the terminal that started them.
         assertThat(Program.run("kill", "-HUP", pid).status()).isZero();

@@ -1,13 +1,14 @@
 package io.kvorum.process;
 
-import java.time.Duration;
 import static org.awaitility.Awaitility.await;
+
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestLoops;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
