@@ -22,6 +22,7 @@ class LocalClusterIT {
     private Path directory;
 
     private final int port = FreePorts.row(3);
+    private String flags = "";
 
     @AfterEach
     void kill() throws Exception {
@@ -35,6 +36,7 @@ class LocalClusterIT {
                 "CLUSTER_JAVA=" + Java.executable(),
                 "CLUSTER_DATA_DIR=" + directory,
                 "CLUSTER_BASE_PORT=" + port,
+                "CLUSTER_FLAGS=" + flags,
                 "deploy/local-cluster"));
         command.addAll(List.of(arguments));
         return Program.run(command.toArray(String[]::new));
@@ -71,6 +73,17 @@ class LocalClusterIT {
         assertThat(directory.resolve("node1.log")).content().doesNotContain("is stopping");
         assertThat(directory.resolve("node3.log")).content().doesNotContain("is stopping");
         succeeds("stop");
+    }
+
+    @Test
+    @Tag("long")
+    void a_start_of_nodes_that_refuse_each_other_succeeds_and_says_that_they_do_not_serve() throws Exception {
+        flags = "--set cluster.name={id}";
+
+        Program.Ended ended = localCluster("start");
+
+        assertThat(ended.status()).as(ended.output()).isZero();
+        assertThat(ended.output()).contains("node1 does not serve yet", "node3 does not serve yet");
     }
 
     @Test
