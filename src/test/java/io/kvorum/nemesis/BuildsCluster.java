@@ -8,6 +8,7 @@ import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.process.KvorumProcess;
 import io.kvorum.replication.RepairMode;
+import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Coverage;
 import io.kvorum.testing.FreePorts;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class BuildsCluster implements Cluster, AutoCloseable {
 
     /** From its next start on the node is of this build, with these flags more. */
     void exchange(NemesisNode node, Path jar, String... more) {
-        List<String> java = new ArrayList<>(List.of("-jar", jar.toString()));
+        List<String> java = new ArrayList<>(List.of(ClassArchive.flag(jar), "-jar", jar.toString()));
         java.addAll(arguments(node));
         java.addAll(List.of(more));
         node.runAs(java);

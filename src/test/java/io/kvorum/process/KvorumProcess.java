@@ -53,9 +53,7 @@ public final class KvorumProcess implements AutoCloseable {
         command.add(Java.executable());
         // Short lives: what a compiler does for long ones only costs.
         command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        if (jar.equals(Java.kvorumJar())) {
-            command.add(ClassArchive.flag());
-        }
+        command.add(ClassArchive.flag(jar));
         command.add("-jar");
         command.add(jar.toString());
         command.addAll(arguments);
