@@ -29,7 +29,9 @@ final class ClockMutants {
                     .caughtByTest(RULES, "a slow ping must meet a clock at the limit"),
             Mutant.of("jumped-member-disputes", "Of two members, the one whose clock did not jump doubts itself too.")
                     .in(COMPARISON, "(jumps || before.jumpedAway())", "false")
-                    .caughtByTest(SCHEDULES, "the third member must be down since the others started"),
+                    .caughtByTest(
+                            SCHEDULES + "#node_that_jumps_is_known_to_be_the_wrong_one_of_two",
+                            "the third member must be down since the others started"),
             Mutant.of("serves-before-comparing", "A node serves requests before it has compared its clock.")
                     .in(WATCH, "compared == null && !isComparisonDue()", "true")
                     .caughtByTest(SCHEDULES, "a request must come before the first ping is answered"),
@@ -50,10 +52,12 @@ final class ClockMutants {
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("wrong-clock-forgets", "A node with a wrong clock removes records that have ended.")
                     .in("replication/repair/Forgetting.java", " || !" + CONFIRMED, "")
-                    .caughtByTest(SCHEDULES, STAYS_WRONG),
+                    .caughtByTest(
+                            SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-purges", "A node with a wrong clock removes tombstones.")
                     .in("replication/repair/OldRecords.java", "|| !clock.isConfirmed()", "")
-                    .caughtByTest(SCHEDULES, STAYS_WRONG),
+                    .caughtByTest(
+                            SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-drops-hints", "A node with a wrong clock drops hints that have ended.")
                     .in("replication/repair/Redelivery.java", "return " + CONFIRMED, "return true")
                     .caughtByTest(SCHEDULES, STAYS_WRONG),

@@ -44,7 +44,9 @@ final class QuorumMutants {
                     .caughtByTest("replication.DirectoryCoordinationTest", LISTS_NOTHING),
             Mutant.of("subdirectory-not-skipped", "A node walks through all keys of a subdirectory instead of seeking.")
                     .in("storage/table/KeyList.java", "keys = indexed();", "")
-                    .caughtByTest("storage.table.KeyListTest", LISTS_NOTHING),
+                    .caughtByTest(
+                            "storage.table.KeyListTest#subdirectories_are_skipped_by_a_seek_and_tombstones_are_never_looked_at",
+                            LISTS_NOTHING),
             Mutant.of("failed-replica-acks-a-write", "A replica that failed counts as one that has the write.")
                     .in(WRITE, "            tally.failed(node);", "            tally.acked(node);")
                     .caughtBySeed(33, Promise.READS_SEE_ACKNOWLEDGED_WRITES),

@@ -17,50 +17,74 @@ final class RoundMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("copy-ignores-promise", "A replica takes a copy that is older than its promise.")
                     .in(ACCEPTOR, "keepsPromise(held, copy.last())", "true")
-                    .caughtByTest(SCHEDULES, "the copy must arrive between the two steps of a round"),
+                    .caughtByTest(
+                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            "the copy must arrive between the two steps of a round"),
             Mutant.of(
                             "copy-ties-with-promise",
                             "A replica takes a plain write that has exactly the timestamp of its promise.")
                     .in(ACCEPTOR, " && offered.isOfRound()", "")
-                    .caughtByTest(SCHEDULES, "two nodes must mint the same timestamp"),
+                    .caughtByTest(
+                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            "two nodes must mint the same timestamp"),
             Mutant.of("reserved-key-acks-plain-write", "A replica with a promise acknowledges a plain write.")
                     .in(ACCEPTOR, "copy.isReserved() && !copy", "!copy.isReserved() || !copy")
-                    .caughtByTest(SCHEDULES, "the write must arrive between the two steps of a key's first round"),
+                    .caughtByTest(
+                            SCHEDULES + "#plain_write_between_the_two_steps_is_not_replaced_unseen",
+                            "the write must arrive between the two steps of a key's first round"),
             Mutant.of("answer-from-minority", "A round that changes nothing answers without writing what it found.")
                     .in(
                             COORDINATION,
                             "write(next(votes, round))",
                             "{ Versioned next = next(votes, round);"
                                     + " if (proposal.standsIn(next)) { write(next); } else { end(next, votes); } }")
-                    .caughtByTest(SCHEDULES, "a write must stay on one replica"),
+                    .caughtByTest(
+                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            "a write must stay on one replica"),
             Mutant.of(
                             "same-etag-is-settled",
                             "Replicas count as agreed when they hold one dot with different timestamps.")
                     .in(TALLY, "one.timestamp().equals(other.timestamp())", "true")
-                    .caughtByTest(SCHEDULES, "three rounds in a row must each reach one replica"),
+                    .caughtByTest(
+                            SCHEDULES + "#one_dot_with_two_timestamps_is_not_told_before_a_round_has_written_it",
+                            "three rounds in a row must each reach one replica"),
             Mutant.of("open-promise-is-settled", "Replicas count as agreed although one has promised a later round.")
                     .in(TALLY, " && !open", "")
-                    .caughtByTest(SCHEDULES, "a record must be handed over between the two steps of a round"),
+                    .caughtByTest(
+                            SCHEDULES
+                                    + "#record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round",
+                            "a record must be handed over between the two steps of a round"),
             Mutant.of("retry-writes-again", "A write is tried again although its dot may have stood and been replaced.")
                     .in(PROPOSAL, "found.context().covers(dot)", "false")
-                    .caughtByTest(SCHEDULES, "others must read and delete the value before the retry"),
+                    .caughtByTest(
+                            SCHEDULES + "#half_taken_write_that_stood_and_was_deleted_is_not_done_again",
+                            "others must read and delete the value before the retry"),
             Mutant.of("covered-is-success", "A write counts as done when the key's context covers its dot.")
                     .in(PROPOSAL, "state.last().dot().equals(dot)", "mayBeWritten() && state.context().covers(dot)")
-                    .caughtByTest(SCHEDULES, "a write on one replica must be overwritten before its retry"),
+                    .caughtByTest(
+                            SCHEDULES
+                                    + "#half_taken_write_that_never_stood_is_not_acknowledged_although_its_dot_is_covered",
+                            "a write on one replica must be overwritten before its retry"),
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
                             "storage/StorageEngine.java",
                             "append(record, held).sequence();",
                             "append(record, held).sequence() * (written == null ? 0 : 1);")
-                    .caughtByTest(SCHEDULES, "a replica must lose power and be back while two rounds are open"),
+                    .caughtByTest(
+                            SCHEDULES + "#crash_takes_back_no_promise_that_was_answered",
+                            "a replica must lose power and be back while two rounds are open"),
             Mutant.of("purge-ignores-promise", "An old tombstone is removed with a young promise beside it.")
                     .in(RETENTION, ".latest().millis()", ageOf("record", "!="))
                     .in(PURGE, ".latest().millis()", ageOf("held.record()", "!="))
-                    .caughtByTest(SCHEDULES, "a round must be open when the tombstone is due"),
+                    .caughtByTest(
+                            SCHEDULES + "#purge_counts_the_age_of_a_key_from_its_last_promise",
+                            "a round must be open when the tombstone is due"),
             Mutant.of("purge-takes-bare-promise", "A promise without a record is removed however young it is.")
                     .in(RETENTION, ".latest().millis()", ageOf("record", "=="))
                     .in(PURGE, ".latest().millis()", ageOf("held.record()", "=="))
-                    .caughtByTest(SCHEDULES, "a key's first round must stay open during a purge"),
+                    .caughtByTest(
+                            SCHEDULES + "#purge_counts_the_age_of_a_key_from_its_last_promise",
+                            "a key's first round must stay open during a purge"),
             Mutant.of(
                             "end-not-written-down",
                             "A linearizable read tells that a value has ended, and does not write that down.")
@@ -69,17 +93,24 @@ final class RoundMutants {
                             COORDINATION,
                             "end(votes.merged(), votes);",
                             "end(votes.merged().shownAt(votes.nowMillis()), votes);")
-                    .caughtByTest(SCHEDULES, "the next read must ask only slower clocks"),
+                    .caughtByTest(
+                            SCHEDULES + "#value_that_has_ended_by_one_clock_does_not_come_back_by_slower_ones",
+                            "the next read must ask only slower clocks"),
             Mutant.of(
                             "promise-keeps-hand-over-out",
                             "A replica that receives a key refuses a record that is older than its promise.")
                     .in("storage/StorageEngine.java", "received || !limits", "!limits")
-                    .caughtByTest(SCHEDULES, "the promise must come before the record"),
+                    .caughtByTest(
+                            SCHEDULES
+                                    + "#record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round",
+                            "the promise must come before the record"),
             Mutant.of(
                             "digest-ignores-timestamps",
                             "Replicas that hold one dot with different timestamps have the same digests.")
                     .in("storage/table/Packer.java", "? timestamps : 0", "? 0 : 0")
-                    .caughtByTest(SCHEDULES, "nobody must read the key"),
+                    .caughtByTest(
+                            SCHEDULES + "#replicas_that_differ_in_a_timestamp_alone_come_together_without_reads",
+                            "nobody must read the key"),
             Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
                     .in(
                             QUEUES,

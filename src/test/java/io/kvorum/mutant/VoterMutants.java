@@ -14,7 +14,9 @@ final class VoterMutants {
                     .caughtByTest(SCHEDULES, "a step must be under way for a whole election"),
             Mutant.of("vote-after-one-source", "A new replica votes once one former replica has given it the key.")
                     .in(CENSUS, "return VoterList.majorityOf(n);", "return 1;")
-                    .caughtByTest(SCHEDULES, "the other sources must be late"),
+                    .caughtByTest(
+                            SCHEDULES + "#node_on_an_old_copy_of_its_disk_is_a_new_voter",
+                            "the other sources must be late"),
             Mutant.of("source-still-votes", "A new replica counts a source that still goes by the former voter list.")
                     .in(CENSUS, "id.equals(theirs.id(number))", "true")
                     .caughtByTest(
@@ -35,7 +37,9 @@ final class VoterMutants {
                             "cluster/VotingRights.java",
                             "kept.votes(number, placement)",
                             "lists.get(number).rangesOf(voter, placement)")
-                    .caughtByTest(SCHEDULES, "a second change must come before the keys of the first"),
+                    .caughtByTest(
+                            SCHEDULES + "#two_exchanges_in_a_row_give_no_vote_until_the_first_is_made_up_for",
+                            "a second change must come before the keys of the first"),
             Mutant.of(
                             "voter-list-below-a-majority",
                             "A voter list may have fewer voters than a majority, and they alone hand keys on.")
@@ -44,10 +48,14 @@ final class VoterMutants {
                             CENSUS,
                             "return VoterList.majorityOf(n);",
                             "return Math.min(sources(number).size(), VoterList.majorityOf(n));")
-                    .caughtByTest(SCHEDULES, "the cluster must shrink to one member"),
+                    .caughtByTest(
+                            SCHEDULES + "#one_of_two_that_leaves_and_still_runs_elects_its_successor",
+                            "the cluster must shrink to one member"),
             Mutant.of("empty-disk-is-the-same-voter", "A node on an empty disk has the vote of the one before.")
                     .in("cluster/VotingRights.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
-                    .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
+                    .caughtByTest(
+                            SCHEDULES + "#node_on_an_old_copy_of_its_disk_is_a_new_voter",
+                            "the range transfer mostly brings what was lost"),
             Mutant.of("old-disk-is-the-same-voter", "A node that learns that it lost data keeps its vote.")
                     .in("node/CoordinatorService.java", "paxos.voters().lost();", "")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
@@ -60,7 +68,9 @@ final class VoterMutants {
                             "reserved-key-given-away",
                             "A former replica removes a reserved key that a voter has yet to receive.")
                     .in(GATE, "!now.state().lists().isSettled()", "false")
-                    .caughtByTest(SCHEDULES, "the keys must be ten seconds late"),
+                    .caughtByTest(
+                            SCHEDULES + "#former_replica_keeps_a_reserved_key_until_every_voter_has_received",
+                            "the keys must be ten seconds late"),
             Mutant.of(
                             "accepted-list-overlooked",
                             "A proposer goes on with its own voter list although another was accepted.")
