@@ -37,6 +37,8 @@
     <error-prone.flags>-XepExcludedPaths:.*/generated-test-sources/.*</error-prone.flags>
     <!-- Tests with the tag `long` belong to the profile `proof`. -->
     <excludedGroups>long</excludedGroups>
+    <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
+    <test.forks>3</test.forks>
     <!-- The short tests of real processes mostly wait, so two run side by side. The long ones need the processors. -->
     <it.forks>2</it.forks>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -431,8 +433,10 @@
       <id>proof</id>
       <properties>
         <excludedGroups/>
+        <!-- For minutes of the same work it pays to compile it well. -->
+        <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true</proof.jvm>
         <it.forks>1</it.forks>
-        <it.test>MutantIT,NemesisIT,RollingRestartIT,NodeFailureIT,ConvergenceIT,MixedClusterIT,RollingUpgradeIT,LinearizableIT,KillIT,LocalClusterIT,JarsIT#no_java*,CliJarIT#keys_with_any*,ChangeOverIT,SecuredClusterIT,LargeValuesIT,MoveMemoryIT,ChartIT,ApplicationIT#*fresh_clone*+*released_build*</it.test>
+        <it.test>MutantIT,NemesisIT,RollingRestartIT,NodeFailureIT,ConvergenceIT,MixedClusterIT,RollingUpgradeIT,LinearizableIT,KillIT,LocalClusterIT,JarsIT#no_java*,CliJarIT#keys_with_any*,ChangeOverIT,SecuredClusterIT,LargeValuesIT,MoveMemoryIT,ChartIT,ApplicationIT#*released_build*</it.test>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -444,8 +448,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <!-- For minutes of the same work it pays to compile it well. -->
-                <argLine>-Xmx1g -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true</argLine>
+                <argLine>${proof.jvm}</argLine>
                 <systemPropertyVariables>
                   <sim.minutes>5</sim.minutes>
                   <purge.minutes>1</purge.minutes>

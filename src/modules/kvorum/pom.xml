@@ -385,8 +385,7 @@
         <configuration>
           <basedir>${kvorum.root}</basedir>
           <workingDirectory>${kvorum.root}</workingDirectory>
-          <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
-          <forkCount>3</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <excludes>
             <!-- Surefire's own default, and what JMH generates: named like tests, and none. -->
             <exclude>**/*$*</exclude>

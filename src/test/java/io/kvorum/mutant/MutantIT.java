@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * must be that seed that finds it.
  */
 @Tag("long")
+@Tag("mutants")
 class MutantIT {
     /** A check that needs more seeds than this to notice is none. */
     private static final int MOST_SEEDS = 400;

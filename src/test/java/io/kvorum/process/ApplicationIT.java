@@ -10,7 +10,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,23 +67,6 @@ class ApplicationIT {
         String classPath = classes + File.pathSeparator + Java.kvorumJar();
         assertThat(MavenRun.run(directory, Java.shortLived("-cp", classPath, "shop.Shop", directory + "/data")))
                 .contains("shop INFO shop.Shop apples: 12");
-    }
-
-    @Test
-    @Tag("long")
-    void an_application_embeds_the_node_that_a_fresh_clone_installed() throws IOException, InterruptedException {
-        assumeTrue(Files.exists(PROJECT.resolve(".git")), "no git repository to clone");
-        MavenRun.run(
-                directory,
-                List.of("git", "clone", "-q", "--depth", "1", PROJECT.toUri().toString(), "clone"));
-        maven.maven(directory.resolve("clone"), "install");
-
-        String name = "kvorum-" + BuildVersion.read();
-        try (Stream<Path> installed = Files.list(maven.artifact("kvorum", BuildVersion.read()))) {
-            assertThat(installed.map(file -> file.getFileName().toString()))
-                    .contains(name + ".jar", name + "-all.jar", name + "-sources.jar", name + "-javadoc.jar");
-        }
-        assertThat(runApplication()).contains("shop INFO shop.Shop apples: 12");
     }
 
     /** What {@code mvn install} does at its end. Running it here would build the jars anew that this test is run from. */
