@@ -48,8 +48,7 @@ final class ReservedPurgeMutants {
             Mutant.of("floor-forgotten-at-start", "A node starts without its promise floor.")
                     .in(ENGINE, "recovered.promiseFloorMillis()", "0")
                     .caughtByTest(
-                            SCHEDULES
-                                    + "late_step_does_not_bring_a_purged_lock_back#late_step_does_not_bring_a_purged_lock_back",
+                            SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
                             "the step must come after the purge and a start"),
             Mutant.of(
                             "floor-ignored-by-copies",
