@@ -31,8 +31,8 @@ public final class ClassArchive {
 
     private static Path make(Path jar) {
         // Test processes run side by side, so each makes its own.
-        Path directory = Java.kvorumJar()
-                .resolveSibling("class-archive-" + ProcessHandle.current().pid() + "-" + jar.getFileName());
+        Path directory =
+                jar.resolveSibling("class-archive-" + ProcessHandle.current().pid() + "-" + jar.getFileName());
         Path archive = directory.resolve("classes.jsa");
         Path log = directory.resolve("node.log");
         Directories.remove(directory);
