@@ -44,7 +44,7 @@ public final class JsonObjects {
             try {
                 said = getDecimalValue();
             } catch (JsonProcessingException | ArithmeticException | NumberFormatException beyondDecimals) {
-                return near;
+                return new NumberLiteral(getText());
             }
             return !near.isInfinite() && isSame.test(new BigDecimal(near.toString()), said) ? near : said;
         }

@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,14 @@ class AnswersTest {
         assertThat(Answers.get(new JsonObject("{\"key\":\"k\",\"value\":\"v\",\"more\":[1]}"), Documents.parsed())
                         .text())
                 .isEqualTo("v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1e2147483648", "{\"a\":[-1e99999999999,1e-99999999999]}"})
+    void a_number_of_any_size_survives_a_request_and_an_answer_that_travel_as_objects(String document) {
+        Buffer sent = Requests.value(Value.json(document)).put("key", "k").toBuffer();
+
+        assertThat(ClientParsers.get(sent.getBytes()).text()).isEqualTo(document);
     }
 
     @Test
