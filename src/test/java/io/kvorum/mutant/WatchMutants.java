@@ -161,7 +161,14 @@ final class WatchMutants {
                     .in("replication/watch/Followers.java", "if (behindMillis > 0) {", "if (false) {")
                     .caughtByTest(
                             SCHEDULES + "ended_value_does_not_return_at_a_node_whose_clock_is_behind",
-                            "the follower must change nodes right after an end"));
+                            "the follower must change nodes right after an end"),
+            Mutant.of(
+                            "returned-value-keeps-id",
+                            "A follower is sent a value although its id says that it has heard of the end.")
+                    .in(FOLLOWER, "keyOrNull.expiresMillis <= id.endsMillis()", "false")
+                    .caughtByTest(
+                            SCHEDULES + "value_that_returned_when_the_clock_was_set_back_ends_again_at_the_next_node",
+                            "the stream must break right after an ended value has returned"));
 
     private WatchMutants() {}
 }

@@ -343,6 +343,39 @@ class WatchSchedulesTest {
     }
 
     @Test
+    void value_that_returned_when_the_clock_was_set_back_ends_again_at_the_next_node() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.writeAll(1, KEY, PUT.ttl(100));
+        assertThat(script.changes(follower, 200)).containsExactly("put a/key=1", "expire a/key");
+        assertThat(script.connect(follower, 1)).endsWith("synced");
+
+        follower.breakAfter(event -> event instanceof WatchEvent.Put);
+        script.node(1).clock().skew(-2_000);
+        // The sweep after a member's restart finds the value.
+        script.node(3).kill();
+        script.start(3);
+        script.untilShown(follower, KEY, 1);
+        script.connect(follower, 2);
+
+        assertThat(follower.mirror().shown(KEY)).isEmpty();
+    }
+
+    @Test
+    void resumed_follower_gets_resync_before_a_missed_value_whose_end_its_id_covers() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>. replay");
+        follower.connect(script.node(1));
+        script.pass(MOVE_MILLIS);
+        script.node(1).clock().skew(-2_000);
+        script.writeAll(1, KEY, PUT.ttl(500));
+        script.release();
+
+        assertThat(script.changes(follower, 0)).containsExactly("resync", "put a/key=1");
+    }
+
+    @Test
     void prefix_that_is_too_large_is_refused_and_a_smaller_one_goes_on() {
         WatchScript script = WatchScript.shortOfMemory();
         IntStream.range(0, 20).forEach(i -> script.writeAll(1, PREFIX + i, PUT));

@@ -167,6 +167,10 @@ final class Follower {
         }
         while (!missed.isEmpty()) {
             Missed next = missed.get(0);
+            if (idCoversEndOf(keys.get(next.key()))) {
+                resync(batch);
+                break;
+            }
             if (!batch.add(next.key(), keys.get(next.key()), next.expired())) {
                 readAhead(missed.stream().map(key -> keys.get(key.key())));
                 return false;
@@ -174,6 +178,10 @@ final class Follower {
             missed = missed.subList(1, missed.size());
         }
         for (ViewKey key : keys.changedAfter(position)) {
+            if (idCoversEndOf(key)) {
+                resync(batch);
+                return addChanges(batch);
+            }
             if ((key.hasValue() || key.changedAt > stateFrom) && !batch.add(key.key, key, false)) {
                 readAhead(keys.changedAfter(position).stream());
                 return false;
@@ -182,6 +190,14 @@ final class Follower {
         }
         position = keys.changes();
         return true;
+    }
+
+    /**
+     * Whether the follower's id says that it has heard of the end of a value that the view shows, as after the clock was set back. A
+     * {@code put} carries no id, so a follower that resumed right after it would keep the value for ever.
+     */
+    private boolean idCoversEndOf(ViewKey keyOrNull) {
+        return keyOrNull != null && !id.positions().isEmpty() && keyOrNull.expiresMillis <= id.endsMillis();
     }
 
     private void resync(Batch batch) {
