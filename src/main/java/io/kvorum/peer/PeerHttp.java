@@ -87,8 +87,20 @@ final class PeerHttp {
      * @param node who is expected at the address, null when that is not known
      */
     <Q> Future<Wire.Reply> call(PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
-        PeerCall.Route route = call.route();
+        return send(call, question, address, headers(node, timeoutMillis), timeoutMillis);
+    }
+
+    /** As {@link #call}, but the node answers by its own member list: it is not told where to fetch the sender's. */
+    <Q> Future<Wire.Reply> callWithoutCatchUp(
+            PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
         Map<String, String> headers = headers(node, timeoutMillis);
+        headers.remove(InternalHeaders.ADDRESS);
+        return send(call, question, address, headers, timeoutMillis);
+    }
+
+    private <Q> Future<Wire.Reply> send(
+            PeerCall<Q, ?> call, Q question, String address, Map<String, String> headers, long timeoutMillis) {
+        PeerCall.Route route = call.route();
         return wire.call(new Wire.Call(
                         route.method(),
                         address,

@@ -14,6 +14,7 @@ import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.IncarnationWatch;
 import io.kvorum.replication.members.LevelWatch;
@@ -245,7 +246,25 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                                 .transform(learnt -> Future.failedFuture(new KvorumException(
                                         FailureCode.NOT_READY,
                                         "Node " + source.id() + " goes by another member list"))))
-                .map(response -> PeerHttp.answer(PeerCalls.TRANSFER, asked, response));
+                .map(response -> PeerHttp.answer(PeerCalls.TRANSFER, asked, response))
+                .recover(
+                        failure -> ReplicaFailures.is(failure, FailureCode.FOREIGN_CLUSTER) && !asOf.isNode(source.id())
+                                ? transferFromOlderLevel(source, asked)
+                                : Future.failedFuture(failure));
+    }
+
+    /**
+     * The level may rise as soon as the node that held it back has left. That node is then refused the member list, and answers with
+     * this refusal, although it may hold the only copy of a write. So its records are taken by whichever list it has. It cannot tell
+     * what later lists gave it, and never counts as whole. A node that really is of another cluster refuses this call too.
+     */
+    private Future<TransferPage> transferFromOlderLevel(Member source, TransferCodec.Asked asked) {
+        return http.callWithoutCatchUp(
+                        PeerCalls.TRANSFER, asked, source.id(), source.address(), settings.peerTimeoutMillis())
+                .compose(response -> PeerHttp.from(source.id(), response))
+                .recover(failure -> Future.failedFuture(http.explained(source.id(), source.address(), failure)))
+                .map(response ->
+                        PeerHttp.answer(PeerCalls.TRANSFER, asked, response).passedOver());
     }
 
     /**

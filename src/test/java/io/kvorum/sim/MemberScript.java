@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.Question;
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.failure.KvorumException;
@@ -51,16 +50,15 @@ final class MemberScript {
     private Pattern dropped = Pattern.compile("");
 
     MemberScript(int founders, int n, SimBuild build) {
-        this(founders, n, Collections.nCopies(NODES, build));
+        this(founders, QuorumSpec.majoritiesOf(n), Collections.nCopies(NODES, build));
         start(IntStream.rangeClosed(1, founders).toArray());
     }
 
-    private MemberScript(int founders, int n, List<SimBuild> builds) {
-        int majority = VoterList.majorityOf(n);
+    private MemberScript(int founders, QuorumSpec spec, List<SimBuild> builds) {
         SimSettings settings = new SimSettings(
                 founders,
                 NODES - founders,
-                new QuorumSpec(n, majority, majority),
+                spec,
                 ConflictPolicy.LWW,
                 RepairMode.ASYNC,
                 VNODES,
@@ -88,7 +86,12 @@ final class MemberScript {
 
     /** Three new nodes of today's build that name each other. None has been started. */
     static MemberScript beforeFirstStart() {
-        return new MemberScript(3, 3, Collections.nCopies(NODES, SimBuild.TODAY));
+        return beforeFirstStart(3, QuorumSpec.majoritiesOf(3));
+    }
+
+    /** The same with another number of nodes, and other quorums. */
+    static MemberScript beforeFirstStart(int founders, QuorumSpec spec) {
+        return new MemberScript(founders, spec, Collections.nCopies(NODES, SimBuild.TODAY));
     }
 
     /** Nodes with three replicas a key, at rest under their first voter list. */

@@ -323,11 +323,34 @@ final class Simulation {
                             + " s after all faults ended: " + state()));
         }
         cluster.time().run(backoffNanos);
+        if (upgradeRefusedNodes()) {
+            heal(backoffNanos);
+            return;
+        }
         // What a node that has left still keeps for others is found by no read before it has arrived.
         if (!cluster.time().runUntil(this::isDelivered, FaultPlayer.RECOVERS_WITHIN)) {
             throw unless(new Violation(Promise.SERVES_AGAIN, "Records wait for members that are up: " + state()));
         }
         awaitLevel();
+    }
+
+    /**
+     * The level may rise during healing, past a node that has left. Its operator upgrades it only after the members hold their ranges,
+     * which must not depend on that. Says whether there was such a node.
+     */
+    private boolean upgradeRefusedNodes() {
+        List<SimNode> refused = cluster.nodes().stream().filter(this::isRefused).toList();
+        refused.forEach(SimNode::kill);
+        refused.forEach(SimNode::start);
+        return !refused.isEmpty();
+    }
+
+    /** Whether others use a level that the node does not speak, so that it cannot learn their member list. */
+    private boolean isRefused(SimNode node) {
+        return node.isUp()
+                && node.build() != SimBuild.TODAY
+                && cluster.nodes().stream()
+                        .anyMatch(other -> other.isUp() && other.process().level() == SimBuild.HIGHEST);
     }
 
     /** The level rises when all members speak it, and not before. */
@@ -360,7 +383,7 @@ final class Simulation {
     private boolean isWhole() {
         Topology first = null;
         for (SimNode node : cluster.nodes()) {
-            if (node.process() == null && node.backup().isEmpty()) {
+            if ((node.process() == null && node.backup().isEmpty()) || isRefused(node)) {
                 continue;
             }
             if (!node.isUp() || node.process().isReceiving()) {

@@ -41,4 +41,9 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
     public TransferPage {
         records = List.copyOf(records);
     }
+
+    /** The same page from a source that may lack something for good, whatever it says itself. */
+    public TransferPage passedOver() {
+        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER);
+    }
 }
