@@ -3,6 +3,7 @@ package io.kvorum;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -160,6 +161,47 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.kvorum\\.bus\\.StorageMessages.*")
+                .check(CLASSES);
+    }
+
+    @Test
+    void a_front_loop_reads_what_the_home_loop_publishes_and_asks_for_all_else_over_the_event_bus() {
+        Pattern ofHomeLoop = Pattern.compile("io\\.kvorum\\."
+                + "(node\\.(Coordinator|Home|Request|Storage)(Service|Verticle)|node\\.OwnStorage|peer\\.Peers"
+                + "|replication\\.(Rounds|[a-z]+)|storage)\\..*");
+        Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
+                + "|Members\\.(levels|startup)|LevelWatch\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
+                + "|Peers\\.(settings|link|isLearning|tellsOf)"
+                + "|Paxos\\.proposer|Rounds\\.requirePossible|OwnStorage\\.onFrontLoop)");
+        noClasses()
+                .that()
+                .haveNameMatching("io\\.kvorum\\.(node|peer)\\.(Front|HomeLoop|HomeRounds|HttpVerticle).*")
+                .should()
+                .accessTargetWhere(callTo("state of the home loop", ofHomeLoop)
+                        .and(DescribedPredicate.not(callTo("published for all threads", published))))
+                .check(CLASSES);
+    }
+
+    /** A verticle enters its own context, and {@code Node} the one in which it deploys them. */
+    @Test
+    void no_part_of_a_node_sends_tasks_to_another_verticle() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(packages(List.of("peer", "gateway", "http", "node")))
+                .and()
+                .haveNameNotMatching("io\\.kvorum\\.node\\.(Node|\\w+Verticle)")
+                .should()
+                .accessTargetWhere(callTo("a task for a context", Pattern.compile("io\\.vertx\\..*\\.runOnContext")))
+                .check(CLASSES);
+        noMethods()
+                .that()
+                .areDeclaredInClassesThat()
+                .haveNameMatching("io\\.kvorum\\.node\\.\\w+(Service|Verticle)")
+                .should()
+                .haveRawReturnType(
+                        named("a way onto their loop", Pattern.compile(".*(Scheduler|Context|Executor|Ports)")))
+                .andShould()
+                .notBePrivate()
                 .check(CLASSES);
     }
 

@@ -14,13 +14,14 @@ public final class NodeBus {
     public static final int HOME_LOOP = 0;
 
     private final Bus bus;
+    private final String nodeId;
     private final Map<Part, String> addresses = new EnumMap<>(Part.class);
 
     /** Who answers in a node. */
     public enum Part {
         /** Clients' reads and writes, each of one key: some of {@link CoordinatorMessages}. */
         REQUESTS,
-        /** Matters of the node and its cluster: the others of {@link CoordinatorMessages}. */
+        /** Matters of the node and its cluster: the others of {@link CoordinatorMessages}, and what front loops ask. */
         COORDINATOR,
         /** What this node holds: {@link StorageMessages}. */
         STORAGE
@@ -34,10 +35,16 @@ public final class NodeBus {
     /** @param loop whose coordinator answers {@link Part#REQUESTS}: {@link #HOME_LOOP}, or the number of a front loop */
     public NodeBus(Bus bus, String nodeId, int loop) {
         this.bus = bus;
+        this.nodeId = nodeId;
         Addresses ofNode = new Addresses(nodeId);
         for (Part part : Part.values()) {
             addresses.put(part, ofNode.part(part) + (part == Part.REQUESTS && loop != HOME_LOOP ? "." + loop : ""));
         }
+    }
+
+    /** The same bus, on which the home loop answers {@link Part#REQUESTS}. */
+    public NodeBus toHomeLoop() {
+        return new NodeBus(bus, nodeId);
     }
 
     /**

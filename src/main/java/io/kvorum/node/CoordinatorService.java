@@ -119,6 +119,7 @@ public final class CoordinatorService {
         movePorts.addTo(matters, moves, replication, views::current);
         voters.addTo(matters, paxos);
         watches.addTo(matters);
+        new HomeService(paxos.proposer(), repair, peers(), storage).addTo(matters);
         new ExplainService(settings, replication, members.membership(), others, repair.redelivery(), largeReads)
                 .addTo(matters);
         matters.on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
@@ -198,10 +199,6 @@ public final class CoordinatorService {
     /** Answers those of {@link CoordinatorMessages} that are matters of the node. Other parts of the node add their own. */
     public HandlerTable matters() {
         return matters;
-    }
-
-    Scheduler scheduler() {
-        return scheduler;
     }
 
     OwnStorage storage() {

@@ -7,7 +7,6 @@ import io.kvorum.peer.FrontLinks;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Hints;
-import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationListener;
@@ -45,7 +44,7 @@ final class FrontService {
             ReplicationListener listener) {
         this.service = service;
         this.ports = ports;
-        home = new HomeLoop(service.scheduler()::soon, ports.scheduler()::soon);
+        home = new HomeLoop(ports.bus(), config);
         FrontLinks.Known known = new FrontLinks.Known(
                 view::topology, view::lives, service.members().levels()::levels);
         links = new FrontLinks(
@@ -53,11 +52,10 @@ final class FrontService {
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
         Replicas replicas = new ClusterReplicas(
                 settings.self(),
-                service.storage().onFrontLoop(ports.bus(), home),
+                service.storage().onFrontLoop(ports.bus()),
                 new PeerReplicas(service.peers(), links, ports.clock()),
-                key -> home.ask(() -> service.repair().settle(key)));
-        Hints hints =
-                (node, record) -> home.tell(() -> service.repair().redelivery().add(node, record));
+                key -> home.ask(new FrontMessages.Settle(key)));
+        Hints hints = (node, record) -> home.ask(new FrontMessages.AddHint(node, record));
         coordinator = new Coordinator(
                 settings,
                 new ReplicationPorts(replicas, ports.clock(), ports.scheduler(), listener),
@@ -72,15 +70,15 @@ final class FrontService {
         if (question instanceof CoordinatorMessages.Read read) {
             return read(read);
         }
-        return question instanceof CoordinatorMessages.Write write ? write(write) : atHome(question);
+        return question instanceof CoordinatorMessages.Write write ? write(write) : home.ask(question);
     }
 
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
         ReadRequest request = read.request();
         if (request.isLinearizable() || !needsNoWait(request.options().level())) {
-            return atHome(read);
+            return home.ask(read);
         }
-        return coordinator.read(request).compose(answer -> hasTime() ? Future.succeededFuture(answer) : atHome(read));
+        return coordinator.read(request).compose(answer -> hasTime() ? Future.succeededFuture(answer) : home.ask(read));
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
@@ -88,7 +86,7 @@ final class FrontService {
         boolean isPlain = !request.needsRounds()
                 && needsNoWait(request.level())
                 && service.members().startup().isOver();
-        return isPlain ? coordinator.write(request) : atHome(write);
+        return isPlain ? coordinator.write(request) : home.ask(write);
     }
 
     private boolean needsNoWait(Level level) {
@@ -99,10 +97,6 @@ final class FrontService {
     /** While most members agree with the node's time, no comparison of clocks is due and no request is refused for the clock. */
     private boolean hasTime() {
         return ports.clock().state().hasMajority();
-    }
-
-    private <A> Future<A> atHome(Question<A> question) {
-        return home.ask(() -> service.request(question));
     }
 
     /** Reads of large records that wait for memory. Callable from any thread. */

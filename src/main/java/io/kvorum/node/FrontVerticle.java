@@ -3,9 +3,7 @@ package io.kvorum.node;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
-import io.kvorum.bus.VertxBus;
 import io.kvorum.replication.ReplicationListener;
-import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -16,7 +14,7 @@ final class FrontVerticle extends VerticleBase {
     private final NodeView view;
     private final ReplicationListener listener;
     private LoopPorts loop;
-    private NodeBus home;
+    private HomeLoop home;
     private Bus.Registration requests;
     /** Null until the home loop's coordinator has begun. */
     private volatile FrontService service;
@@ -32,7 +30,7 @@ final class FrontVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         loop = new LoopPorts(context, number, shared);
-        home = new NodeBus(new VertxBus(vertx), shared.config().node().id());
+        home = new HomeLoop(loop.ports().bus(), shared.config());
         requests = loop.ports().bus().serve(NodeBus.Part.REQUESTS, this::request);
         return Future.succeededFuture();
     }
@@ -45,11 +43,7 @@ final class FrontVerticle extends VerticleBase {
     private Future<?> request(Question<?> question) {
         FrontService begun = service;
         // Until then the home loop answers, which can tell what the node is waiting for.
-        return begun == null
-                ? home.ask(
-                        question,
-                        RequestRules.waitMillis(shared.config().quorum().maxTimeoutMs()))
-                : begun.request(question);
+        return begun == null ? home.ask(question) : begun.request(question);
     }
 
     /** Callable from any thread after {@link #begin}. */

@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.Rounds;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
@@ -26,22 +25,22 @@ final class HomeRounds implements Rounds {
 
     @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
-        return home.ask(() -> rounds.write(request, replicas));
+        return home.ask(new FrontMessages.WriteByRound(request, replicas));
     }
 
     @Override
     public Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
-        return home.ask(() -> rounds.finish(request, sent));
+        return home.askAfterSending(new FrontMessages.FinishByRound(request, sent));
     }
 
     @Override
     public Future<ReadAnswer> read(String key, long deadlineNanos) {
-        return home.ask(() -> rounds.read(key, deadlineNanos));
+        return home.ask(new FrontMessages.ReadByRound(key, deadlineNanos));
     }
 
     @Override
     public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
-        return home.ask(() -> rounds.readReserved(key, deadlineNanos));
+        return home.ask(new FrontMessages.ReadReserved(key, deadlineNanos));
     }
 
     /** Only the home loop knows. A plain read finds the promise by itself. */

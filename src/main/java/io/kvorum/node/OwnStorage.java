@@ -10,7 +10,6 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
-import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
@@ -66,17 +65,17 @@ final class OwnStorage implements RepairStorage {
         this.whenRenewed = this::renewed;
     }
 
-    private OwnStorage(OwnStorage ofHome, NodeBus bus, HomeLoop home) {
+    private OwnStorage(OwnStorage ofHome, NodeBus bus) {
         this.bus = bus;
         this.readGate = ofHome.readGate;
         this.clock = ofHome.clock;
         this.ofHome = ofHome;
-        this.whenRenewed = () -> home.ask(() -> ofHome.renewal == null ? Future.succeededFuture() : ofHome.renewed());
+        this.whenRenewed = () -> ask(new FrontMessages.AwaitActor());
     }
 
     /** The way of a front loop, whose writes wait for this one's changes of the actor. */
-    OwnStorage onFrontLoop(NodeBus busOfFront, HomeLoop home) {
-        return new OwnStorage(this, busOfFront, home);
+    OwnStorage onFrontLoop(NodeBus busOfFront) {
+        return new OwnStorage(this, busOfFront);
     }
 
     private <A> Future<A> ask(Question<A> question) {
@@ -149,7 +148,10 @@ final class OwnStorage implements RepairStorage {
     }
 
     /** Completes when the last change of the actor has taken effect; one that failed is tried again. */
-    private Future<Void> renewed() {
+    Future<Void> renewed() {
+        if (renewal == null) {
+            return Future.succeededFuture();
+        }
         return renewal.failed() ? renewActor() : renewal;
     }
 

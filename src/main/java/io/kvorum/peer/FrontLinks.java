@@ -6,7 +6,6 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.protocol.InternalHeaders;
-import io.kvorum.replication.HomeLoop;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
@@ -20,12 +19,21 @@ import java.util.function.Supplier;
  */
 public final class FrontLinks {
     private final Peers peers;
-    private final HomeLoop home;
+    private final Home home;
     private final Known known;
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final PeerHttp http;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
+
+    /** Messages to the home loop, which takes them in their order. */
+    public interface Home {
+        /** See {@link Peers#observe}. */
+        void observe(String address, Wire.Reply reply);
+
+        /** See {@link Peers#learnt}. Completes on the front loop. */
+        Future<Void> learnt(String address, Wire.Reply reply);
+    }
 
     /** What the home loop has published. Each may be asked from any thread. */
     public record Known(Supplier<Topology> topology, Supplier<Lives> lives, Supplier<Levels> levels) {}
@@ -37,7 +45,7 @@ public final class FrontLinks {
      * @param soon runs a task when this loop has dealt with what has arrived by now
      */
     public FrontLinks(
-            Peers peers, HomeLoop home, Known known, Wire wire, Clock clock, Consumer<Runnable> soon, Entropy entropy) {
+            Peers peers, Home home, Known known, Wire wire, Clock clock, Consumer<Runnable> soon, Entropy entropy) {
         this.peers = peers;
         this.home = home;
         this.known = known;
@@ -69,15 +77,13 @@ public final class FrontLinks {
 
     private void observe(String address, Wire.Reply reply) {
         if (isNews(reply)) {
-            home.tell(() -> peers.observe(address, reply));
+            home.observe(address, reply);
         }
     }
 
     private Future<Void> learnt(String address, Wire.Reply reply) {
         // In this order: the home loop publishes what it hears before that is on disk.
-        return isNews(reply) || peers.isLearning()
-                ? home.ask(() -> peers.learnt(address, reply))
-                : Future.succeededFuture();
+        return isNews(reply) || peers.isLearning() ? home.learnt(address, reply) : Future.succeededFuture();
     }
 
     private boolean isNews(Wire.Reply reply) {

@@ -298,7 +298,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
      * Completes when this node knows what an answer told of the members and their lives; fails when it could not learn of a
      * newer list, because its disk is full for example.
      */
-    Future<Void> learnt(String address, Wire.Reply response) {
+    public Future<Void> learnt(String address, Wire.Reply response) {
         if (!isLearning() && tellsOf(membership.topology(), response)) {
             return exchange;
         }
@@ -335,7 +335,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                                 + ", and this node could not learn more than that of epoch " + known);
     }
 
-    void observe(String address, Wire.Reply response) {
+    /** Begins to learn what an answer from the address tells of members, lives and levels. */
+    public void observe(String address, Wire.Reply response) {
         hearNode(response);
         exchangeTopologies(address, response);
     }

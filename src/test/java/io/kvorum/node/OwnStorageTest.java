@@ -11,21 +11,19 @@ import io.kvorum.bus.StorageMessages.RenewActor;
 import io.kvorum.bus.StorageMessages.Write;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.replication.HomeLoop;
+import io.kvorum.node.FrontMessages.AwaitActor;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.ManualClock;
-import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -77,18 +75,15 @@ class OwnStorageTest {
 
     @Test
     void write_of_a_front_loop_waits_for_the_new_actor_that_the_home_loop_has_asked_for() {
-        VirtualTime time = new VirtualTime();
-        Consumer<Runnable> later = task -> time.scheduler().after(0, task);
-        OwnStorage front = storage.onFrontLoop(bus, new HomeLoop(later, later));
+        OwnStorage front = storage.onFrontLoop(bus);
         storage.renewActor();
 
         front.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
-        time.runDue();
-        assertThat(kinds()).containsExactly(RenewActor.class);
+        storage.renewed().onSuccess(done -> answers.get(1).complete());
+        assertThat(kinds()).containsExactly(RenewActor.class, AwaitActor.class);
 
         answers.get(0).complete();
-        time.runDue();
-        assertThat(kinds()).containsExactly(RenewActor.class, Write.class);
+        assertThat(kinds()).containsExactly(RenewActor.class, AwaitActor.class, Write.class);
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
-import io.kvorum.replication.HomeLoop;
 import io.kvorum.replication.members.IncarnationWatch;
 import io.kvorum.replication.members.LevelWatch;
 import io.kvorum.replication.members.Membership;
@@ -63,8 +62,7 @@ class FrontLinksTest {
             peers,
             new FrontLinks(
                     peers,
-                    new HomeLoop(task -> home.scheduler().after(0, task), task -> front.scheduler()
-                            .after(0, task)),
+                    new QueuedHome(),
                     new FrontLinks.Known(membership::topology, incarnations::lives, levels::levels),
                     this::answered,
                     home.clock(),
@@ -75,6 +73,21 @@ class FrontLinksTest {
     private Topology theirs = own;
     private Lives theirLives = Lives.of(Life.first(entropy));
     private boolean isUp = true;
+
+    private final class QueuedHome implements FrontLinks.Home {
+        @Override
+        public void observe(String address, Wire.Reply reply) {
+            home.scheduler().after(0, () -> peers.observe(address, reply));
+        }
+
+        @Override
+        public Future<Void> learnt(String address, Wire.Reply reply) {
+            Promise<Void> answer = Promise.promise();
+            home.scheduler().after(0, () -> peers.learnt(address, reply)
+                    .onComplete(done -> front.scheduler().after(0, () -> answer.handle(done))));
+            return answer.future();
+        }
+    }
 
     private record Reply(int status, Map<String, String> headers, Buffer body) implements Wire.Reply {
         @Override
