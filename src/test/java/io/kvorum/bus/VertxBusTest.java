@@ -10,13 +10,16 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class VertxBusTest {
     private static final long LONG = 30_000;
     private static final Message MESSAGE = new Message("message");
@@ -24,12 +27,13 @@ class VertxBusTest {
     /** Answered with one of its kind. */
     private record Message(String text) implements Question.AboutNode<Message> {}
 
-    private final Vertx vertx = Vertx.vertx();
-    private final VertxBus bus = new VertxBus(vertx);
+    private Vertx vertx;
+    private VertxBus bus;
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    @BeforeEach
+    void start(Vertx provided) {
+        vertx = provided;
+        bus = new VertxBus(vertx);
     }
 
     private void assertFails(Future<?> asked, FailureCode code) {

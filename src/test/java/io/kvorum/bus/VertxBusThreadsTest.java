@@ -9,26 +9,30 @@ import io.kvorum.testing.Threads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An application's threads and several event loops ask over one bus. */
+@ExtendWith(VertxExtension.class)
 class VertxBusThreadsTest {
     private static final int ASKERS = 4;
     private static final int EACH = 5_000;
 
     private record Numbered(int asker, int number) implements Question.AboutNode<Numbered> {}
 
-    private final Vertx vertx = Vertx.vertx();
-    private final VertxBus bus = new VertxBus(vertx);
+    private Vertx vertx;
+    private VertxBus bus;
     private final List<Future<?>> asked = new CopyOnWriteArrayList<>();
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    @BeforeEach
+    void start(Vertx provided) {
+        vertx = provided;
+        bus = new VertxBus(vertx);
     }
 
     private void awaitAll() {

@@ -1,39 +1,35 @@
 package io.kvorum.cli;
 
-import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs commands in this process against a fake node, with their streams caught. */
+@ExtendWith(VertxExtension.class)
 abstract class CliTest {
     private static Vertx vertx;
     FakeHttpNode node;
     byte[] stdin = new byte[0];
 
     @BeforeAll
-    static void startVertx() {
-        vertx = Vertx.vertx();
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
     }
 
     @BeforeEach
     void startNode() {
         node = FakeHttpNode.start(vertx);
-    }
-
-    @AfterAll
-    static void stopVertx() {
-        await(vertx.close());
     }
 
     FakeHttpNode anotherNode() {

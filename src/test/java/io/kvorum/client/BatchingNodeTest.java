@@ -10,19 +10,22 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** At a real node, a call in a batch does what it does alone. */
+@ExtendWith(VertxExtension.class)
 class BatchingNodeTest {
     private static final List<Value> VALUES = List.of(
             Value.text("ü \"}\n"),
@@ -39,16 +42,18 @@ class BatchingNodeTest {
     @RegisterExtension
     private static final OneNode NODE = new OneNode(() -> directory);
 
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final Context loop = vertx.getOrCreateContext();
+    private Vertx vertx;
+    private Context loop;
 
     /** With one connection, all calls but the first have to wait. */
-    private final KvClient client =
-            KvClient.http(vertx, NODE.options().batching(true).connections(1).waitQueue(5000));
+    private KvClient client;
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    @BeforeEach
+    void start(@ProvidedBy(OneEventLoop.class) Vertx provided) {
+        vertx = provided;
+        loop = vertx.getOrCreateContext();
+        client = KvClient.http(
+                vertx, NODE.options().batching(true).connections(1).waitQueue(5000));
     }
 
     /** The ids of requests tell which calls shared one. */

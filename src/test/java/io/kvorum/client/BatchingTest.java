@@ -10,11 +10,12 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,34 +26,40 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that share a batch. The test answers for the first node, and makes calls wait by holding its only connection. */
+@ExtendWith(VertxExtension.class)
 class BatchingTest {
     private static final String PROBE = "[{}]";
 
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final FakeHttpNode first = FakeHttpNode.start(vertx);
-    private final FakeHttpNode second = FakeHttpNode.start(vertx);
+    private Vertx vertx;
+    private FakeHttpNode first;
+    private FakeHttpNode second;
     private final BlockingQueue<HttpServerRequest> arrived = new LinkedBlockingQueue<>();
     private final Map<HttpServerRequest, Buffer> bodies = Collections.synchronizedMap(new IdentityHashMap<>());
-    private final KvClientOptions options = KvClientOptions.of(first.endpoint(), second.endpoint())
-            .timeout(Duration.ofMinutes(1))
-            .connectTimeout(Duration.ofMinutes(1))
-            .backoff(Duration.ofMinutes(1))
-            .connections(1)
-            .batching(true);
+    private KvClientOptions options;
 
     private volatile String probeAnswer = "[{\"item\":1,\"status\":400}]";
-    private KvClient client = KvClient.http(vertx, options);
+    private KvClient client;
     private HttpServerRequest held;
 
     @BeforeEach
-    void script() {
+    void script(@ProvidedBy(OneEventLoop.class) Vertx provided) {
+        vertx = provided;
+        first = FakeHttpNode.start(vertx);
+        second = FakeHttpNode.start(vertx);
+        options = KvClientOptions.of(first.endpoint(), second.endpoint())
+                .timeout(Duration.ofMinutes(1))
+                .connectTimeout(Duration.ofMinutes(1))
+                .backoff(Duration.ofMinutes(1))
+                .connections(1)
+                .batching(true);
+        client = KvClient.http(vertx, options);
         second.refuseBatches();
         first.overrideWithBody((request, body) -> {
             bodies.put(request, body);
@@ -62,11 +69,6 @@ class BatchingTest {
                 arrived.add(request);
             }
         });
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     private HttpServerRequest next() {

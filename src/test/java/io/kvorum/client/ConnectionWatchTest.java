@@ -8,27 +8,35 @@ import io.kvorum.client.FakeWatchNode.Call;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Watches and mirrors of programs without Vert.x. */
+@ExtendWith(VertxExtension.class)
 class ConnectionWatchTest {
     private static final WatchOptions ALL = WatchOptions.ofPrefix("");
 
-    private final Vertx vertx = Vertx.vertx();
+    private static Vertx vertx;
     private final FakeWatchNode node = new FakeWatchNode(vertx);
     private final KvConnection kv =
             KvClient.connect(KvClientOptions.of(node.endpoint()).timeout(Duration.ofSeconds(30)));
 
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
+    }
+
     @AfterEach
     void stop() {
         kv.close();
-        await(vertx.close());
     }
 
     @Test

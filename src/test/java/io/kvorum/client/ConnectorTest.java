@@ -9,22 +9,25 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.junit5.VertxExtension;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class ConnectorTest {
-    private final Vertx vertx = Vertx.vertx();
+    private static Vertx vertx;
     private final HttpServer server = await(vertx.createHttpServer()
             .requestHandler(request -> request.response().end(request.getHeader("Host")))
             .listen(0, "127.0.0.9"));
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
     }
 
     private Future<HttpClientRequest> request(String... addresses) {

@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,15 +30,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens and TLS of the client, against servers that do as they are told. */
+@ExtendWith(VertxExtension.class)
 class CredentialsTest {
     private static final String SECRET = "s3cr3t";
     private final Instant yesterday = Instant.now().minus(Duration.ofDays(1));
@@ -52,14 +54,9 @@ class CredentialsTest {
     private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
 
     @BeforeAll
-    static void start() {
-        vertx = Vertx.vertx();
+    static void start(Vertx provided) {
+        vertx = provided;
         authority = new TestAuthority(directory.resolve("ours"));
-    }
-
-    @AfterAll
-    static void stop() {
-        await(vertx.close());
     }
 
     private KvClientOptions serve(HttpServerOptions options, FailureCode answer) {

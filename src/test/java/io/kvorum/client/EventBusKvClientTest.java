@@ -7,18 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class EventBusKvClientTest extends KvClientContract {
     private Vertx vertx;
     private FakeBusNode node;
     private KvClient client;
 
     @BeforeEach
-    void start() {
-        vertx = Vertx.vertx();
+    void start(Vertx provided) {
+        vertx = provided;
         node = new FakeBusNode(vertx, "node1");
         client = KvClient.eventBus(vertx, "node1");
     }
@@ -26,12 +30,16 @@ class EventBusKvClientTest extends KvClientContract {
     @AfterEach
     void stop() {
         await(client.close());
-        await(vertx.close());
     }
 
     @Override
     KvClient client() {
         return client;
+    }
+
+    @Override
+    KvClient clientWithTimeout(Duration timeout) {
+        return KvClient.eventBus(vertx, "node1", timeout);
     }
 
     @Override

@@ -11,31 +11,39 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** How a watch over the event bus takes the failures of its node. */
+@ExtendWith(VertxExtension.class)
 class EventBusWatchTest {
-    private final Vertx vertx = Vertx.vertx();
-    private final BlockingQueue<Message<JsonObject>> opens = listen("watch");
-    private final BlockingQueue<Message<JsonObject>> pulls = listen("watch.next");
-    private final BlockingQueue<Message<JsonObject>> closes = listen("watch.close");
-    private final WatchStream stream = KvClient.eventBus(vertx, "node1", Duration.ofSeconds(30))
-            .watch(WatchOptions.ofKey("k").state(true));
-    private final HeardEvents heard = new HeardEvents(stream);
+    private Vertx vertx;
+    private BlockingQueue<Message<JsonObject>> opens;
+    private BlockingQueue<Message<JsonObject>> pulls;
+    private BlockingQueue<Message<JsonObject>> closes;
+    private WatchStream stream;
+    private HeardEvents heard;
+
+    @BeforeEach
+    void start(Vertx provided) {
+        vertx = provided;
+        opens = listen("watch");
+        pulls = listen("watch.next");
+        closes = listen("watch.close");
+        stream = KvClient.eventBus(vertx, "node1", Duration.ofSeconds(30))
+                .watch(WatchOptions.ofKey("k").state(true));
+        heard = new HeardEvents(stream);
+    }
 
     private BlockingQueue<Message<JsonObject>> listen(String operation) {
         BlockingQueue<Message<JsonObject>> messages = new LinkedBlockingQueue<>();
         vertx.eventBus().<JsonObject>consumer(new Addresses("node1").kv(operation), messages::add);
         return messages;
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     private JsonObject accept() {

@@ -6,43 +6,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two nodes, and a client that knows how soon they usually answer. Without {@link SilenceCheck}, its calls would wait for half a day. */
+@ExtendWith(VertxExtension.class)
 class FrozenEndpointTest {
     /** One loop, so that a busy machine cannot stall a healthy node without stalling the client too. */
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    private Vertx vertx;
 
-    private final FakeHttpNode first = FakeHttpNode.start(vertx);
-    private final FakeHttpNode second = FakeHttpNode.start(vertx);
-    private final KvClient client = KvClient.http(
-            vertx,
-            KvClientOptions.of(first.endpoint(), second.endpoint())
-                    .timeout(Duration.ofDays(1))
-                    .backoff(Duration.ofDays(1))
-                    .routeByKey(true)
-                    .batching(true));
+    private FakeHttpNode first;
+    private FakeHttpNode second;
+    private KvClient client;
     private final List<String> keys =
             IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
 
     @BeforeEach
-    void meet() {
+    void meet(@ProvidedBy(OneEventLoop.class) Vertx provided) {
+        vertx = provided;
+        first = FakeHttpNode.start(vertx);
+        second = FakeHttpNode.start(vertx);
+        client = KvClient.http(
+                vertx,
+                KvClientOptions.of(first.endpoint(), second.endpoint())
+                        .timeout(Duration.ofDays(1))
+                        .backoff(Duration.ofDays(1))
+                        .routeByKey(true)
+                        .batching(true));
         keys.forEach(key -> await(client.get(key)));
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two nodes, the first in trouble: what goes on to the second, and what must not. */
+@ExtendWith(VertxExtension.class)
 class HttpFailoverTest {
     private Vertx vertx;
     private FakeHttpNode first;
@@ -30,8 +33,8 @@ class HttpFailoverTest {
     private KvClient client;
 
     @BeforeEach
-    void start() {
-        vertx = Vertx.vertx();
+    void start(Vertx provided) {
+        vertx = provided;
         first = FakeHttpNode.start(vertx);
         second = FakeHttpNode.start(vertx);
         client = KvClient.http(
@@ -44,7 +47,6 @@ class HttpFailoverTest {
     @AfterEach
     void stop() {
         await(client.close());
-        await(vertx.close());
     }
 
     @Test

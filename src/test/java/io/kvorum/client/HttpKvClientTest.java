@@ -6,19 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class HttpKvClientTest extends KvClientContract {
-    private Vertx vertx;
+    private static Vertx vertx;
     private FakeHttpNode node;
     private KvClient client;
 
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
+    }
+
     @BeforeEach
     void start() {
-        vertx = Vertx.vertx();
         node = FakeHttpNode.start(vertx);
         client = KvClient.http(vertx, KvClientOptions.of(node.endpoint()));
     }
@@ -26,12 +35,16 @@ class HttpKvClientTest extends KvClientContract {
     @AfterEach
     void stop() {
         await(client.close());
-        await(vertx.close());
     }
 
     @Override
     KvClient client() {
         return client;
+    }
+
+    @Override
+    KvClient clientWithTimeout(Duration timeout) {
+        return KvClient.http(vertx, KvClientOptions.of(node.endpoint()).timeout(timeout));
     }
 
     @Override

@@ -13,19 +13,21 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches and waiting reads over HTTP, against nodes that say what the test tells them to. */
+@ExtendWith(VertxExtension.class)
 class HttpWatchTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final WatchOptions APP = WatchOptions.ofPrefix("app/");
@@ -40,13 +42,8 @@ class HttpWatchTest {
     private KvClient client = KvClient.http(vertx, both);
 
     @BeforeAll
-    static void start() {
-        vertx = Vertx.vertx();
-    }
-
-    @AfterAll
-    static void stop() {
-        await(vertx.close());
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
     }
 
     @AfterEach

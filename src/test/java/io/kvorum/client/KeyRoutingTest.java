@@ -8,6 +8,7 @@ import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class KeyRoutingTest {
     private static final List<String> KEYS =
             IntStream.range(0, 900).mapToObj(i -> "key" + i).toList();
@@ -90,27 +93,22 @@ class KeyRoutingTest {
     }
 
     @Test
-    void a_client_keeps_each_key_at_one_node_until_that_dies() {
-        Vertx vertx = Vertx.vertx();
-        try {
-            FakeHttpNode first = FakeHttpNode.start(vertx);
-            FakeHttpNode second = FakeHttpNode.start(vertx);
-            KvClient client = KvClient.http(
-                    vertx,
-                    KvClientOptions.of(first.endpoint(), second.endpoint())
-                            .timeout(Duration.ofMinutes(1))
-                            .routeByKey(true));
-            List<String> keys = KEYS.subList(0, 40);
-            keys.forEach(key -> await(client.put(key, "v")));
-            // The two share nothing, so a key is found only where it was written.
-            assertThat(keys).allMatch(key -> await(client.get(key)).found());
-            assertThat(List.of(first, second))
-                    .allMatch(node -> node.requests().stream().anyMatch(line -> line.startsWith("PUT")));
+    void a_client_keeps_each_key_at_one_node_until_that_dies(Vertx vertx) {
+        FakeHttpNode first = FakeHttpNode.start(vertx);
+        FakeHttpNode second = FakeHttpNode.start(vertx);
+        KvClient client = KvClient.http(
+                vertx,
+                KvClientOptions.of(first.endpoint(), second.endpoint())
+                        .timeout(Duration.ofMinutes(1))
+                        .routeByKey(true));
+        List<String> keys = KEYS.subList(0, 40);
+        keys.forEach(key -> await(client.put(key, "v")));
+        // The two share nothing, so a key is found only where it was written.
+        assertThat(keys).allMatch(key -> await(client.get(key)).found());
+        assertThat(List.of(first, second))
+                .allMatch(node -> node.requests().stream().anyMatch(line -> line.startsWith("PUT")));
 
-            second.stop();
-            assertThat(keys.stream().map(key -> await(client.get(key)).found())).contains(true, false);
-        } finally {
-            await(vertx.close());
-        }
+        second.stop();
+        assertThat(keys.stream().map(key -> await(client.get(key)).found())).contains(true, false);
     }
 }

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,11 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A stream over pages of ten entries, on one context: each test runs its steps there and knows what must have happened. */
+@ExtendWith(VertxExtension.class)
 class KeyStreamTest {
     private static final int PAGE = 10;
 
@@ -32,14 +34,9 @@ class KeyStreamTest {
     private Context context;
 
     @BeforeEach
-    void start() {
-        vertx = Vertx.vertx();
+    void start(Vertx provided) {
+        vertx = provided;
         context = vertx.getOrCreateContext();
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     /** Runs a step on the context, and then whatever it has set off there. */

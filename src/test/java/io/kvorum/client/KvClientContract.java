@@ -32,6 +32,9 @@ abstract class KvClientContract {
 
     abstract KvClient client();
 
+    /** A further client of the same node. */
+    abstract KvClient clientWithTimeout(Duration timeout);
+
     abstract FakeStore store();
 
     @Test
@@ -469,7 +472,11 @@ abstract class KvClientContract {
         for (int i = 0; i < 256; i++) {
             requests.add(BatchRequest.put("later", Value.text("x"), PutOptions.DEFAULT.timeout(SHORT)));
         }
-        List<BatchOutcome> outcomes = await(client().batch(requests));
+        // A batch waits at least for the client's own timeout. The read connects it beforehand.
+        KvClient impatient = clientWithTimeout(Duration.ofSeconds(1));
+        await(impatient.get("a", GetOptions.DEFAULT.timeout(Duration.ofSeconds(30))));
+        List<BatchOutcome> outcomes = await(impatient.batch(requests));
+        await(impatient.close());
         assertThat(outcomes.get(0).failure()).isInstanceOf(UnknownOutcomeException.class);
         assertThat(outcomes.get(1).failure()).isInstanceOf(UnavailableException.class);
         assertThat(outcomes.get(257).failure()).isInstanceOf(UnavailableException.class);

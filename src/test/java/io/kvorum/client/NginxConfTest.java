@@ -1,6 +1,5 @@
 package io.kvorum.client;
 
-import static io.kvorum.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.kvorum.testing.Nginx;
 import io.kvorum.testing.RawHttp;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,19 +17,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code deploy/nginx.conf} does when nodes fail. nginx begins with the first of them. */
+@ExtendWith(VertxExtension.class)
 class NginxConfTest {
-    private final Vertx vertx = Vertx.vertx();
-    private final List<FakeHttpNode> nodes =
-            Stream.generate(() -> FakeHttpNode.start(vertx)).limit(3).toList();
+    private Vertx vertx;
+    private List<FakeHttpNode> nodes;
     private Nginx nginx;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
+    void start(Vertx provided, @TempDir Path directory) throws IOException {
+        vertx = provided;
+        nodes = Stream.generate(() -> FakeHttpNode.start(vertx)).limit(3).toList();
         nginx = Nginx.deployed(
                 directory,
                 nodes.get(0).endpoint(),
@@ -42,7 +45,6 @@ class NginxConfTest {
         if (nginx != null) {
             nginx.close();
         }
-        await(vertx.close());
     }
 
     private RawHttp.Answer send(String method, String target, String body, String... headers) {

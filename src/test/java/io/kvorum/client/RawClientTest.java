@@ -9,23 +9,31 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(VertxExtension.class)
 class RawClientTest {
     private final JsonObject answer = new JsonObject().put("some", "answer");
-    private Vertx vertx;
+    private static Vertx vertx;
     private FakeHttpNode node;
     private RawClient client;
 
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
+    }
+
     @BeforeEach
     void start() {
-        vertx = Vertx.vertx();
         node = FakeHttpNode.start(vertx);
         client = RawClient.http(vertx, KvClientOptions.of(node.endpoint()));
     }
@@ -33,7 +41,6 @@ class RawClientTest {
     @AfterEach
     void stop() {
         await(client.close());
-        await(vertx.close());
     }
 
     @Test

@@ -6,40 +6,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which of three nodes gets a call, when all three are replicas of all keys. */
+@ExtendWith(VertxExtension.class)
 class ReadRunsTest {
     /** So many calls may leave before an outbox is busy. */
     private static final int FIRST = Outbox.BUSY;
 
     private static final List<String> KEYS = keys(60);
 
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    private Vertx vertx;
     private final Map<String, String> nodeOfKey = new ConcurrentHashMap<>();
-    private final KvClientOptions options = KvClientOptions.of(node(), node(), node())
-            .timeout(Duration.ofMinutes(1))
-            .waitQueue(100_000)
-            .routeByKey(true)
-            .batching(true);
-    private KvClient client = KvClient.http(vertx, options);
+    private KvClientOptions options;
+    private KvClient client;
     private volatile boolean strict = true;
 
-    @AfterEach
-    void stop() {
-        await(vertx.close());
+    @BeforeEach
+    void start(@ProvidedBy(OneEventLoop.class) Vertx provided) {
+        vertx = provided;
+        options = KvClientOptions.of(node(), node(), node())
+                .timeout(Duration.ofMinutes(1))
+                .waitQueue(100_000)
+                .routeByKey(true)
+                .batching(true);
+        client = KvClient.http(vertx, options);
     }
 
     private static List<String> keys(int count) {

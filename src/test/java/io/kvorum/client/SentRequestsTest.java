@@ -12,17 +12,19 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Pins what the client sends, because released nodes must understand it. Queries and headers have no order, so they are sorted. */
+@ExtendWith(VertxExtension.class)
 class SentRequestsTest {
     private static final Set<String> HEADERS = Set.of("Content-Type", "If-Match", "If-None-Match", "X-Kvorum-Context");
     private static final String LONG_CONTEXT = "c".repeat(8 * 1024 + 1);
@@ -46,8 +48,8 @@ class SentRequestsTest {
     private static volatile Object last;
 
     @BeforeAll
-    static void start() {
-        vertx = Vertx.vertx();
+    static void start(Vertx provided) {
+        vertx = provided;
         HttpServer node = vertx.createHttpServer()
                 .requestHandler(request -> request.body().onSuccess(body -> {
                     last = describe(request, body);
@@ -64,11 +66,6 @@ class SentRequestsTest {
                 message.reply(new JsonObject());
             });
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        await(vertx.close());
     }
 
     private static String describe(HttpServerRequest request, Buffer body) {

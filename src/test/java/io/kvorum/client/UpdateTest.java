@@ -11,16 +11,18 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** When an update writes again, with two nodes that answer as the test says. */
+@ExtendWith(VertxExtension.class)
 class UpdateTest {
     private static Vertx vertx;
 
@@ -31,13 +33,8 @@ class UpdateTest {
     private KvClient client;
 
     @BeforeAll
-    static void startVertx() {
-        vertx = Vertx.vertx();
-    }
-
-    @AfterAll
-    static void stopVertx() {
-        await(vertx.close());
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
     }
 
     @BeforeEach

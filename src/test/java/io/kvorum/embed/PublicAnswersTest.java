@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that were written against the released build find in today's answers and metrics all that they look for. */
+@ExtendWith(VertxExtension.class)
 class PublicAnswersTest {
     @TempDir
     static Path directory;
@@ -31,8 +34,8 @@ class PublicAnswersTest {
 
     /** Three nodes that keep siblings: no answer lacks anything that one under {@code lww} has. */
     @BeforeAll
-    static void start() {
-        vertx = Vertx.vertx();
+    static void start(Vertx provided) {
+        vertx = provided;
         List<Integer> ports = FreePorts.some(3);
         List<Future<EmbeddedKvorum>> starting = new ArrayList<>();
         for (int port : ports) {
@@ -62,7 +65,6 @@ class PublicAnswersTest {
     @AfterAll
     static void stop() {
         NODES.forEach(node -> await(node.stop()));
-        await(vertx.close());
     }
 
     private static String url(String path) {

@@ -29,6 +29,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -38,11 +39,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Messages that any verticle may send over the event bus. */
+@ExtendWith(VertxExtension.class)
 class BusMessageFuzzTest {
     private static final Evidence EVIDENCE = new Evidence(1, 1, 1, List.of("node1"), true);
     private static final Set<FailureCode> REFUSALS = Set.of(
@@ -52,12 +54,13 @@ class BusMessageFuzzTest {
             FailureCode.INVALID_QUORUM,
             FailureCode.TOO_LARGE);
 
-    private final Vertx vertx = Vertx.vertx();
+    private Vertx vertx;
     /** The last request that reached the coordinator; a message is answered before the next one is sent. */
     private volatile Object asked;
 
     @BeforeEach
-    void listen() {
+    void listen(Vertx provided) {
+        vertx = provided;
         new NodeBus(new VertxBus(vertx), "node1").serve(NodeBus.Part.REQUESTS, question -> {
             asked = question instanceof Read read ? read.request() : ((Write) question).request();
             return Future.succeededFuture(answer(asked));
@@ -83,11 +86,6 @@ class BusMessageFuzzTest {
         public long nanoTime() {
             return 0;
         }
-    }
-
-    @AfterEach
-    void close() {
-        await(vertx.close());
     }
 
     @Test

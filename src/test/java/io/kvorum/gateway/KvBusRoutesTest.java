@@ -38,13 +38,15 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The event bus as a verticle sees it that has none of Kvorum's classes. */
+@ExtendWith(VertxExtension.class)
 class KvBusRoutesTest {
     private static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
     private static final Evidence EVIDENCE = new Evidence(3, 2, 2, List.of("node1", "node2"), true);
@@ -53,18 +55,13 @@ class KvBusRoutesTest {
     private static volatile Object asked;
 
     @BeforeAll
-    static void register() {
-        vertx = Vertx.vertx();
+    static void register(Vertx provided) {
+        vertx = provided;
         new NodeBus(new VertxBus(vertx), "node1").serve(NodeBus.Part.REQUESTS, question -> {
             asked = question instanceof Read read ? read.request() : ((Write) question).request();
             return coordinator.apply(asked);
         });
         new KvBusRoutes(vertx, KvorumConfig.defaults(), new SystemClock(), new FollowerLimit(0)).start();
-    }
-
-    @AfterAll
-    static void close() {
-        await(vertx.close());
     }
 
     private static JsonObject ask(String operation, Object message) {

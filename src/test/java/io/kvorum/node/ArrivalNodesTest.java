@@ -12,12 +12,15 @@ import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
 /** Nodes that come to a cluster, or to what they take for one. */
+@ExtendWith(VertxExtension.class)
 class ArrivalNodesTest extends NodesTest {
     private static final int KEYS = Coverage.deeper(40, 150);
 
@@ -118,14 +121,13 @@ class ArrivalNodesTest extends NodesTest {
     }
 
     @Test
-    void a_second_process_of_one_id_waits_for_the_end_of_the_first_and_the_others_do_not_notice_it() {
+    void a_second_process_of_one_id_waits_for_the_end_of_the_first_and_the_others_do_not_notice_it(Vertx vertx) {
         nodes.start(2);
         long epoch = epoch("node1");
         Logger logger = (Logger) LoggerFactory.getLogger(Discovery.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.addAppender(lines);
-        Vertx vertx = Vertx.vertx();
         try {
             Future<Node> twin = nodes.startTwin("node2", vertx);
             String found = "Another process runs as node2 at " + nodes.address("node2");
@@ -139,7 +141,6 @@ class ArrivalNodesTest extends NodesTest {
             Futures.await(Futures.await(twin).stop());
         } finally {
             logger.detachAppender(lines);
-            Futures.await(vertx.close());
         }
     }
 

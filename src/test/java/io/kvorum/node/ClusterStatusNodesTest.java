@@ -8,13 +8,16 @@ import io.kvorum.testing.Http;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What any member tells of all of them. */
+@ExtendWith(VertxExtension.class)
 class ClusterStatusNodesTest extends NodesTest {
     private Map<String, JsonObject> statusAt(String node) {
         Http.Answer answer = Http.get(nodes.url(node, "/cluster/status"));
@@ -75,32 +78,26 @@ class ClusterStatusNodesTest extends NodesTest {
     }
 
     @Test
-    void members_of_other_versions_are_shown_as_far_as_they_tell() {
+    void members_of_other_versions_are_shown_as_far_as_they_tell(Vertx vertx) {
         nodes.start(1);
-        Vertx vertx = Vertx.vertx();
-        try {
-            String older = member(vertx, 404, new JsonObject().put("code", "no_such_route"));
-            String newer = member(
-                    vertx,
-                    200,
-                    new JsonObject().put("state", "moving").put("epoch", 99).put("moons", 3));
-            String behind =
-                    member(vertx, 200, new JsonObject().put("state", "up").put("epoch", 1));
-            join("older", older);
-            join("newer", newer);
-            join("behind", behind);
+        String older = member(vertx, 404, new JsonObject().put("code", "no_such_route"));
+        String newer = member(
+                vertx,
+                200,
+                new JsonObject().put("state", "moving").put("epoch", 99).put("moons", 3));
+        String behind = member(vertx, 200, new JsonObject().put("state", "up").put("epoch", 1));
+        join("older", older);
+        join("newer", newer);
+        join("behind", behind);
 
-            Map<String, JsonObject> members = statusAt("node1");
-            assertThat(members.get("older").getString("state")).isEqualTo("older-version");
-            assertThat(members.get("newer").getString("state")).isEqualTo("moving");
-            assertThat(members.get("newer").getValue("keys")).isNull();
-            assertThat(members.get("behind").getMap())
-                    .containsEntry("unreachable", null)
-                    .containsEntry("requests", null);
-            assertThat(members.get("behind").getString("state")).isEqualTo("behind");
-        } finally {
-            await(vertx.close());
-        }
+        Map<String, JsonObject> members = statusAt("node1");
+        assertThat(members.get("older").getString("state")).isEqualTo("older-version");
+        assertThat(members.get("newer").getString("state")).isEqualTo("moving");
+        assertThat(members.get("newer").getValue("keys")).isNull();
+        assertThat(members.get("behind").getMap())
+                .containsEntry("unreachable", null)
+                .containsEntry("requests", null);
+        assertThat(members.get("behind").getString("state")).isEqualTo("behind");
     }
 
     private void join(String id, String address) {

@@ -8,6 +8,9 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxProvider;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,19 +23,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(VertxExtension.class)
 class EventLoopsTest {
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(3));
+    private Vertx vertx;
 
     @TempDir
     Path directory;
 
-    @AfterEach
-    void stop() {
-        await(vertx.close());
+    public static final class ThreeEventLoops implements VertxProvider {
+        @Override
+        public Vertx get() {
+            return Vertx.vertx(new VertxOptions().setEventLoopPoolSize(3));
+        }
+    }
+
+    @BeforeEach
+    void start(@ProvidedBy(ThreeEventLoops.class) Vertx provided) {
+        vertx = provided;
     }
 
     @Test

@@ -36,12 +36,14 @@ import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class StorageVerticleTest {
     private static final long TIMEOUT_MILLIS = 20_000;
     private static final long KEEP_MILLIS = 864_000_000;
@@ -51,11 +53,13 @@ class StorageVerticleTest {
     private final ManualClock clock = new ManualClock();
     private final FaultyDisk disk = new FaultyDisk();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final Vertx vertx = Vertx.vertx();
-    private final NodeBus bus = new NodeBus(new VertxBus(vertx), "node1");
+    private Vertx vertx;
+    private NodeBus bus;
 
     @BeforeEach
-    void start() {
+    void start(Vertx provided) {
+        vertx = provided;
+        bus = new NodeBus(new VertxBus(vertx), "node1");
         KvorumConfig config = Configs.of("limits.diskReserveBytes=0", "limits.batchRecords=1");
         await(vertx.deployVerticle(new StorageVerticle(
                 NodeOptions.storage(config, false),
@@ -65,11 +69,6 @@ class StorageVerticleTest {
                 new SeededEntropy(1),
                 new StorageMeters(registry, clock, failure -> {}),
                 new DiskMeters(registry, disk, 0))));
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     private void write(String text) {

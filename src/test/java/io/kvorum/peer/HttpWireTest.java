@@ -18,16 +18,21 @@ import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxProvider;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(VertxExtension.class)
 class HttpWireTest {
     private static final String PING = "/internal/ping";
     private static final String TOPOLOGY = "/internal/topology";
@@ -35,12 +40,10 @@ class HttpWireTest {
     private static final String FORWARD = "/internal/coordinate";
     private static final long PATIENCE = 30_000;
 
-    /** Its own name server is a port where nobody listens. */
-    private final Vertx vertx = Vertx.vertx(
-            new VertxOptions().setAddressResolverOptions(new AddressResolverOptions().addServer("127.0.0.1:1")));
+    private Vertx vertx;
 
     private final SystemClock clock = new SystemClock();
-    private final Context loop = vertx.getOrCreateContext();
+    private Context loop;
     /** Where each name leads. */
     private final Map<String, List<String>> names = Map.of(
             "localhost", List.of("127.0.0.1"),
@@ -50,32 +53,44 @@ class HttpWireTest {
             "service.example", List.of("127.0.0.7", "127.0.0.1"),
             "other.example", List.of("127.0.0.1", "127.0.0.7"));
 
-    private final HttpWire wire = new HttpWire(
-            oneConnection(),
-            oneConnection(),
-            (name, found, failed) -> found.accept(names.get(name)),
-            clock,
-            new VertxScheduler(vertx, loop, clock));
+    private HttpWire wire;
     /** A call has come that gets no answer. */
     private final Promise<Void> held = Promise.promise();
 
-    private final HttpServer peer = await(vertx.createHttpServer()
-            .requestHandler(request -> {
-                if (request.path().equals(PING) || request.path().equals(TOPOLOGY)) {
-                    request.response().end(request.getHeader("Host"));
-                } else {
-                    held.complete();
-                }
-            })
-            .listen(0, "127.0.0.1"));
+    private HttpServer peer;
+
+    /** Its own name server is a port where nobody listens. */
+    public static final class WithoutNameServer implements VertxProvider {
+        @Override
+        public Vertx get() {
+            return Vertx.vertx(new VertxOptions()
+                    .setAddressResolverOptions(new AddressResolverOptions().addServer("127.0.0.1:1")));
+        }
+    }
+
+    @BeforeEach
+    void start(@ProvidedBy(WithoutNameServer.class) Vertx provided) {
+        vertx = provided;
+        loop = vertx.getOrCreateContext();
+        wire = new HttpWire(
+                oneConnection(),
+                oneConnection(),
+                (name, found, failed) -> found.accept(names.get(name)),
+                clock,
+                new VertxScheduler(vertx, loop, clock));
+        peer = await(vertx.createHttpServer()
+                .requestHandler(request -> {
+                    if (request.path().equals(PING) || request.path().equals(TOPOLOGY)) {
+                        request.response().end(request.getHeader("Host"));
+                    } else {
+                        held.complete();
+                    }
+                })
+                .listen(0, "127.0.0.1"));
+    }
 
     private HttpClient oneConnection() {
         return vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
-    }
-
-    @AfterEach
-    void close() {
-        await(vertx.close());
     }
 
     private Future<Wire.Reply> call(String path, long timeoutMillis) {

@@ -24,6 +24,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
@@ -36,18 +37,20 @@ import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(VertxExtension.class)
 class TlsDialerTest {
     @TempDir
     Path directory;
 
-    private final Vertx vertx = Vertx.vertx();
+    private static Vertx vertx;
     private final Context loop = vertx.getOrCreateContext();
     private TestAuthority authority;
     private TlsFiles own;
@@ -57,6 +60,11 @@ class TlsDialerTest {
     private String sharedName;
     private volatile Channel latest;
 
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
+    }
+
     @BeforeEach
     void makeAuthority() {
         authority = new TestAuthority(directory);
@@ -64,11 +72,6 @@ class TlsDialerTest {
 
     SslProvider engine() {
         return Credentials.bestEngine();
-    }
-
-    @AfterEach
-    void close() {
-        await(vertx.close());
     }
 
     private void start(String mode, Issued ofPeer, String... more) {

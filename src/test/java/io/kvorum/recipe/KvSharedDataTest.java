@@ -32,6 +32,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.ClusterSerializable;
 import io.vertx.core.shareddata.Counter;
+import io.vertx.junit5.VertxExtension;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -50,12 +51,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Public for the class that a map has to construct. */
+@ExtendWith(VertxExtension.class)
 public class KvSharedDataTest {
     @TempDir
     private static Path directory;
@@ -293,19 +296,14 @@ public class KvSharedDataTest {
     }
 
     @Test
-    void the_queues_outlive_the_verticle_that_used_them_first() {
-        Vertx vertx = Vertx.vertx();
-        try {
-            MemoryKvClient cluster = new MemoryKvClient(() -> 1);
-            await(vertx.deployVerticle(context ->
-                            KvSharedData.create(vertx, cluster).withLock("l", () -> Future.succeededFuture("first")))
-                    .compose(vertx::undeploy));
-            KvSharedData later = KvSharedData.create(vertx, cluster);
-            await(later.lock("l"));
-            failure(later.getLockWithTimeout("l", 20), LockHeldException.class);
-        } finally {
-            await(vertx.close());
-        }
+    void the_queues_outlive_the_verticle_that_used_them_first(Vertx vertx) {
+        MemoryKvClient cluster = new MemoryKvClient(() -> 1);
+        await(vertx.deployVerticle(context ->
+                        KvSharedData.create(vertx, cluster).withLock("l", () -> Future.succeededFuture("first")))
+                .compose(vertx::undeploy));
+        KvSharedData later = KvSharedData.create(vertx, cluster);
+        await(later.lock("l"));
+        failure(later.getLockWithTimeout("l", 20), LockHeldException.class);
     }
 
     @Test

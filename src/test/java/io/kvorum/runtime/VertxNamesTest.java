@@ -11,18 +11,18 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxProvider;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class VertxNamesTest {
-    /** Its own name server is a port where nobody listens. */
-    private final Vertx vertx = Vertx.vertx(new VertxOptions()
-            .setAddressResolverOptions(new AddressResolverOptions()
-                    .setHostsValue(Buffer.buffer("127.0.0.5 app2\n127.0.0.6 app3\n"))
-                    .addServer("127.0.0.1:1")
-                    .setQueryTimeout(1)));
+    private static Vertx vertx;
 
     private final Names system = (name, found, failed) -> {
         if (name.equals("app3")) {
@@ -32,9 +32,21 @@ class VertxNamesTest {
         }
     };
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    /** Its own name server is a port where nobody listens. */
+    public static final class WithoutNameServer implements VertxProvider {
+        @Override
+        public Vertx get() {
+            return Vertx.vertx(new VertxOptions()
+                    .setAddressResolverOptions(new AddressResolverOptions()
+                            .setHostsValue(Buffer.buffer("127.0.0.5 app2\n127.0.0.6 app3\n"))
+                            .addServer("127.0.0.1:1")
+                            .setQueryTimeout(1)));
+        }
+    }
+
+    @BeforeAll
+    static void shareVertx(@ProvidedBy(WithoutNameServer.class) Vertx provided) {
+        vertx = provided;
     }
 
     private Future<List<String>> lookUp(String name) {

@@ -1,28 +1,30 @@
 package io.kvorum.runtime;
 
-import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class VertxSchedulerTest {
-    private final Vertx vertx = Vertx.vertx();
+    private static Vertx vertx;
     private final Context context = vertx.getOrCreateContext();
     private final Scheduler scheduler = new VertxScheduler(vertx, context, new SystemClock());
     private final List<String> ran = new CopyOnWriteArrayList<>();
 
-    @AfterEach
-    void close() {
-        await(vertx.close());
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
     }
 
     private <T> T onContext(Supplier<T> work) throws Exception {

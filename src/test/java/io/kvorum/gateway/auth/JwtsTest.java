@@ -13,13 +13,13 @@ import io.kvorum.access.Tokens;
 import io.kvorum.config.JwtConfig;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.ApiFixture;
-import io.kvorum.testing.Futures;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAccounts;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
 import java.net.URL;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -36,15 +36,16 @@ import java.util.List;
 import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens are signed by the JDK here, so that the library is not checked against itself. */
+@ExtendWith(VertxExtension.class)
 class JwtsTest {
     private static final Base64.Encoder URL = Base64.getUrlEncoder().withoutPadding();
     private static final String INVALID_TOKEN = "Bearer realm=\"kvorum\", error=\"invalid_token\"";
@@ -57,19 +58,14 @@ class JwtsTest {
     private Jwts jwts = taking("kvorum", jwks());
 
     @BeforeAll
-    static void makeKeys() throws GeneralSecurityException {
-        vertx = Vertx.vertx();
+    static void makeKeys(Vertx provided) throws GeneralSecurityException {
+        vertx = provided;
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
         rsa = generator.generateKeyPair();
         generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         ec = generator.generateKeyPair();
-    }
-
-    @AfterAll
-    static void close() {
-        Futures.await(vertx.close());
     }
 
     private Jwts taking(String claim, String keys) {

@@ -10,23 +10,20 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(VertxExtension.class)
 class ResetOnCloseTest {
-    private final Vertx vertx = Vertx.vertx();
-
-    @AfterEach
-    void close() {
-        await(vertx.close());
-    }
 
     @Test
-    void tls_says_that_nothing_is_missing_only_once_the_reset_is_cancelled(@TempDir Path directory) throws Exception {
+    void tls_says_that_nothing_is_missing_only_once_the_reset_is_cancelled(@TempDir Path directory, Vertx vertx)
+            throws Exception {
         TestAuthority authority = new TestAuthority(directory);
         HttpServerOptions tls = new HttpServerOptions()
                 .setSsl(true)
