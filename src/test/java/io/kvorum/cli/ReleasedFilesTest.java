@@ -21,28 +21,39 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The backup, the export and the accounts that the command line of 0.2.0 wrote are read whole. */
+/** The backup, the export and the accounts that the command lines of the releases wrote are read whole. */
 class ReleasedFilesTest {
-    private static final Release RELEASE = Release.VERSION_0_2;
-
     @TempDir
     private Path directory;
 
+    /** The first release had none of these commands. */
+    private static Stream<Release> releases() {
+        return Stream.of(Release.values()).filter(release -> release != Release.VERSION_0_1);
+    }
+
+    private static Stream<Arguments> savedKeys() {
+        return releases()
+                .flatMap(release -> Stream.of(
+                        Arguments.of(release, "restore", ReleasedFiles.BACKUP),
+                        Arguments.of(release, "import", ReleasedFiles.EXPORT)));
+    }
+
     @BeforeAll
     static void writeWhenAsked(@TempDir Path scratch) throws IOException {
-        if (RELEASE.isToWrite()) {
-            ReleasedFiles.write(RELEASE, scratch);
+        for (Release release : releases().filter(Release::isToWrite).toList()) {
+            ReleasedFiles.write(release, scratch);
         }
     }
 
-    private static String pinned(String name) throws IOException {
-        return Files.readString(RELEASE.files().resolve(name));
+    private static String pinned(Release release, String name) throws IOException {
+        return Files.readString(release.files().resolve(name));
     }
 
     /** Yields the standard output of a command that succeeds. */
@@ -55,12 +66,12 @@ class ReleasedFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"restore," + ReleasedFiles.BACKUP, "import," + ReleasedFiles.EXPORT})
-    void every_key_comes_back_with_its_type_and_its_end(String command, String file) {
+    @MethodSource("savedKeys")
+    void every_key_comes_back_with_its_type_and_its_end(Release release, String command, String file) {
         try (TestNodes nodes = new TestNodes(directory)) {
             nodes.start(1);
 
-            kvorum(command, RELEASE.files().resolve(file).toString(), "--server", nodes.address("node1"));
+            kvorum(command, release.files().resolve(file).toString(), "--server", nodes.address("node1"));
 
             NodeApi node = new NodeApi(URI.create(nodes.url("node1", "/")));
             new LwwKeys().assertFound(ReleasedFiles.SET, node);
@@ -70,11 +81,13 @@ class ReleasedFilesTest {
         }
     }
 
-    @Test
-    void every_account_has_the_rights_that_it_was_given_also_after_a_change_of_the_file() throws IOException {
-        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(ReleasedFiles.ACCOUNTS));
+    @ParameterizedTest
+    @MethodSource("releases")
+    void every_account_has_the_rights_that_it_was_given_also_after_a_change_of_the_file(Release release)
+            throws IOException {
+        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(release, ReleasedFiles.ACCOUNTS));
         kvorum("token", "create", "another", "--monitor", "--file", file.toString());
-        JsonObject tokens = new JsonObject(pinned(ReleasedFiles.TOKENS));
+        JsonObject tokens = new JsonObject(pinned(release, ReleasedFiles.TOKENS));
         try (TestNodes nodes = new TestNodes(directory).with("access.accountsFile=" + file)) {
             nodes.startUnmet("node1");
             NodeApi nobody = new NodeApi(URI.create(nodes.url("node1", "/")));
@@ -93,13 +106,14 @@ class ReleasedFilesTest {
         }
     }
 
-    @Test
-    void the_list_of_accounts_has_every_member_that_it_had() throws IOException {
-        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(ReleasedFiles.ACCOUNTS));
+    @ParameterizedTest
+    @MethodSource("releases")
+    void the_list_of_accounts_has_every_member_that_it_had(Release release) throws IOException {
+        Path file = TestAccounts.write(directory.resolve("accounts.json"), pinned(release, ReleasedFiles.ACCOUNTS));
 
         String listed = kvorum("token", "list", "-o", "json", "--file", file.toString());
 
-        assertThat(members(listed)).containsAll(members(pinned(ReleasedFiles.LISTED)));
+        assertThat(members(listed)).containsAll(members(pinned(release, ReleasedFiles.LISTED)));
         assertThat(listed).contains("\"till\"", "till.example.com");
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The nodes of a cluster are exchanged for those of another build, one by one and with their data, while clients work. With
@@ -49,7 +49,7 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     void a_released_cluster_is_upgraded_and_taken_back_under_load_until_its_level_is_let_go(Release release) {
         Path released = release.jar();
         Random random = new Random(Seeds.seed());
@@ -81,11 +81,13 @@ class RollingUpgradeIT {
             aftermath.judge();
             checkAndAddKeys("risen: ", cluster, release);
 
-            NemesisNode any = oneOf(cluster.nodes(), random);
-            any.terminate();
-            assertThat(cluster.refusal(any, released))
-                    .containsPattern("identity.json has format " + HIGHEST + ", this version reads .*" + release.level()
-                            + ": .*version");
+            if (release.isBelowCurrentLevel()) {
+                NemesisNode any = oneOf(cluster.nodes(), random);
+                any.terminate();
+                assertThat(cluster.refusal(any, released))
+                        .containsPattern("identity.json has format " + HIGHEST + ", this version reads .*"
+                                + release.level() + ": .*version");
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.config.BuildVersion;
 import io.kvorum.released.Release;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application with a pom of its own, in src/test/application, that depends on Kvorum as installed. */
 class ApplicationIT {
@@ -51,12 +50,11 @@ class ApplicationIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     @Tag("long")
     @Tag("released")
     void an_application_that_was_compiled_with_a_released_build_runs_with_this_one(Release release)
             throws IOException, InterruptedException {
-        assumeTrue(Release.areJarsGiven(), Release.HOW);
         Path sources = PROJECT.resolve("src/test/application/src/main");
         Path classes = directory.resolve("classes");
         copy(sources.resolve("resources"), classes);

@@ -23,7 +23,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +37,8 @@ class Level4FormsTest {
     private static final Release RELEASE = Release.VERSION_0_2;
     private static final RequestRules RULES = ConfiguredRules.of(KvorumConfig.defaults());
 
-    /** The file has a heading {@code # <form>: <case>} before each text. */
-    private static Stream<Arguments> forms() throws IOException {
-        return Stream.of(Files.readString(RELEASE.files().resolve("forms.txt")).split("(?m)^# ", -1))
-                .skip(1)
-                .map(section -> section.split("\n", 2))
-                .map(parts -> Arguments.of(parts[0], parts[1].strip()));
+    private static Stream<Arguments> forms() {
+        return Forms.of(RELEASE);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -2,11 +2,14 @@ package io.kvorum.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.config.BuildVersion;
+import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
@@ -21,10 +24,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of a released build and of today's are members of one cluster: so does everybody upgrade, one node after the other. */
 @Tag("released")
@@ -48,7 +50,7 @@ class MixedClusterIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
@@ -94,7 +96,7 @@ class MixedClusterIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     void nodes_of_either_build_join_and_leave_by_way_of_the_other(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
@@ -120,7 +122,7 @@ class MixedClusterIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
@@ -137,8 +139,9 @@ class MixedClusterIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Release.GIVEN)
     void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install(Release release) {
+        assumeTrue(release.isBelowCurrentLevel(), "A new cluster takes a release of its own level");
         SampleKeys keys = new LwwKeys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
             cluster.launch(today, 1);
@@ -158,9 +161,29 @@ class MixedClusterIT {
         }
     }
 
-    @Test
-    void conditions_ends_and_command_lines_work_across_the_builds() throws InterruptedException, ExecutionException {
-        Path released = Release.VERSION_0_2.jar();
+    @ParameterizedTest
+    @MethodSource(Release.GIVEN)
+    void a_released_node_of_the_current_level_may_come_late_to_a_new_cluster(Release release) {
+        assumeFalse(release.isBelowCurrentLevel(), "A new cluster refuses a release of a lower level");
+        SampleKeys keys = release.keys();
+        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
+            cluster.launch(today, 1);
+            cluster.start(today, 2);
+            assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
+
+            cluster.start(release.jar(), 3);
+            assertThat(cluster.api(3).get("session").value()).isEqualTo("Ada");
+            keys.write("of three: ", cluster.founders());
+            assertFoundByWayOfAll(keys, "of three: ", cluster.founders());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(Release.GIVEN)
+    void conditions_ends_and_command_lines_work_across_the_builds(Release release)
+            throws InterruptedException, ExecutionException {
+        assumeTrue(release.knowsConditions(), "This release has no conditional writes");
+        Path released = release.jar();
         LwwKeys keys = new LwwKeys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
             // Two nodes of today could found the cluster without a released one that starts slowly.
@@ -172,15 +195,51 @@ class MixedClusterIT {
             assertOneWinsEachRace(cluster.founders());
             assertEndedLockIsFree(cluster.api(1), cluster.api(2));
             assertEndedLockIsFree(cluster.api(2), cluster.api(1));
-            assertThat(List.of(cluster.api(1), cluster.api(2)))
-                    .as("neither build ignores a delimiter")
-                    .extracting(node -> node.ask("/kv?delimiter=/").code())
-                    .containsExactly("invalid_request", "level_not_reached");
-            assertAddsAndTakesAreRefused(cluster.api(1), "invalid_request");
-            assertAddsAndTakesAreRefused(cluster.api(2), "level_not_reached");
-            assertCommandsWork(cluster, released, 2);
-            assertCommandsWork(cluster, today, 1);
+            if (release.knowsLevel5()) {
+                assertLevel5Works(cluster.api(1), cluster.api(2));
+                assertLevel5Works(cluster.api(2), cluster.api(1));
+            } else {
+                assertThat(List.of(cluster.api(1), cluster.api(2)))
+                        .as("neither build ignores a delimiter")
+                        .extracting(node -> node.ask("/kv?delimiter=/").code())
+                        .containsExactly("invalid_request", "level_not_reached");
+                assertAddsAndTakesAreRefused(cluster.api(1), "invalid_request");
+                assertAddsAndTakesAreRefused(cluster.api(2), "level_not_reached");
+            }
+            assertCommandsWork(cluster, release, released, 2);
+            assertCommandsWork(cluster, release, today, 1);
         }
+    }
+
+    /** Adds, directories, takes, and a watch that begins at one build and resumes at the other. */
+    private static void assertLevel5Works(NodeApi first, NodeApi second) {
+        String prefix = "at" + first.base().getPort() + "/";
+        String path = "/kv/" + prefix + "visits/today";
+        String watch = "/kv?watch=true&prefix=" + prefix;
+        String since;
+        try (EventSource events = new EventSource(first.base().getPort(), watch)) {
+            since = events.next("synced").id();
+        }
+        for (NodeApi node : List.of(first, second)) {
+            assertThat(LwwKeys.served(() -> Http.patch(node.base() + path + "?add=2"))
+                            .status())
+                    .isEqualTo(200);
+        }
+        assertThat(Http.get(first.base() + "/kv?delimiter=/&prefix=" + prefix)
+                        .json()
+                        .getJsonArray("prefixes"))
+                .containsExactly(prefix + "visits/");
+        try (EventSource events = new EventSource(second.base().getPort(), watch + "&since=" + since)) {
+            assertThat(assertTimeoutPreemptively(PATIENCE, () -> events.next("put"))
+                            .data()
+                            .getString("key"))
+                    .isEqualTo(prefix + "visits/today");
+        }
+        assertThat(LwwKeys.served(() -> Http.delete(first.base() + path + "?take=true"))
+                        .json()
+                        .getValue("value"))
+                .isEqualTo(4);
+        assertThat(Http.get(second.base() + path).status()).isEqualTo(404);
     }
 
     /** Above all, a released node must not take a take for a delete, or an add for a change of the expiry. */
@@ -227,7 +286,7 @@ class MixedClusterIT {
     }
 
     /** @param at a node of the other build */
-    private static void assertCommandsWork(NodeProcesses cluster, Path jar, int at) {
+    private static void assertCommandsWork(NodeProcesses cluster, Release release, Path jar, int at) {
         String server = " --timeout 30000 --server " + cluster.address(at);
         String key = "command/" + at;
         cluster.command(jar, "put " + key + " Ada --if-absent --ttl 1h" + server);
@@ -235,6 +294,6 @@ class MixedClusterIT {
         assertThat(cluster.command(jar, "export - --prefix " + key + server)).contains(key, "Ada", "expires");
         assertThat(cluster.command(jar, "lock nightly" + server + " -- echo locked"))
                 .contains("locked");
-        assertThat(cluster.command(jar, "cluster status" + server)).contains("0.2.0", BuildVersion.read());
+        assertThat(cluster.command(jar, "cluster status" + server)).contains(release.version(), BuildVersion.read());
     }
 }

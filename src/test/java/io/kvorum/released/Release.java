@@ -1,29 +1,58 @@
 package io.kvorum.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.kvorum.version.Build;
 import io.kvorum.version.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The released builds. Today's source cannot make their jars, so whoever runs the tests says where these are. */
 public enum Release {
-    VERSION_0_1("91de7ba", Level.RELEASED),
-    VERSION_0_2("4588799", Level.CONDITIONAL_WRITES);
+    VERSION_0_1("91de7ba", "0.1.0", Level.RELEASED),
+    VERSION_0_2("4588799", "0.2.0", Level.CONDITIONAL_WRITES),
+    VERSION_0_3("950d0d0", "0.3.0", Level.PROMISE_FLOOR);
 
     private static final String PROPERTY = "kvorum.released.jars";
 
+    /** For {@code @MethodSource}: a test runs for each of {@link #given}. */
+    public static final String GIVEN = "io.kvorum.released.Release#given";
+
     /** What to do when the jars are not given. */
-    public static final String HOW =
-            "Name the directory with a kvorum-<commit>.jar of each released build: -D" + PROPERTY + "=<directory>";
+    public static final String HOW = "Name the directory with a kvorum-<commit>.jar of each released build to test: -D"
+            + PROPERTY + "=<directory>";
 
     private final String commit;
+    private final String version;
     private final Level level;
 
-    Release(String commit, Level level) {
+    Release(String commit, String version, Level level) {
         this.commit = commit;
+        this.version = version;
         this.level = level;
     }
 
     public static boolean areJarsGiven() {
         return System.getProperty(PROPERTY) != null;
+    }
+
+    /** Those whose jars are in the directory. Skips the test when no directory is named, and fails it when that has no jar. */
+    public static List<Release> given() {
+        assumeTrue(areJarsGiven(), HOW);
+        List<Release> given = Stream.of(values())
+                .filter(release -> Files.exists(release.jar()))
+                .toList();
+        assertThat(given)
+                .withFailMessage("%s has no released jar. %s", System.getProperty(PROPERTY), HOW)
+                .isNotEmpty();
+        return given;
+    }
+
+    String version() {
+        return version;
     }
 
     public Path jar() {
@@ -51,6 +80,16 @@ public enum Release {
 
     public boolean knowsConditions() {
         return level() >= Level.CONDITIONAL_WRITES.number();
+    }
+
+    /** Level 5 brought moves, the promise floor, watches, directories, add and take. */
+    boolean knowsLevel5() {
+        return level() >= Level.PROMISE_FLOOR.number();
+    }
+
+    /** Whether the current build knows a higher level, at which a cluster shuts this release out. */
+    public boolean isBelowCurrentLevel() {
+        return level() < Build.running("").highest().number();
     }
 
     /** Those that ask most of it. */

@@ -56,6 +56,10 @@ public final class ReleasedFiles {
                             .orElseThrow());
         }
         cluster.command(build.jar(), "token create till --read shop/ --common-name till.example.com");
+        if (build.knowsLevel5()) {
+            cluster.command(
+                    build.jar(), "token create cart --read cart/ --jwt-subject system:serviceaccount:shop:cart");
+        }
         cluster.command(build.jar(), "token revoke gone");
         Files.writeString(build.files().resolve(TOKENS), tokens.encodePrettily() + "\n");
         Files.writeString(build.files().resolve(LISTED), cluster.command(build.jar(), "token list -o json"));

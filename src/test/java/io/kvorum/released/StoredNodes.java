@@ -1,11 +1,17 @@
 package io.kvorum.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvorum.testing.Http;
 import io.kvorum.testing.NodeApi;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,6 +45,9 @@ record StoredNodes(Release build, int nodes, boolean killed) {
             cluster.startFounders(jar);
             List<NodeApi> apis = cluster.founders();
             build.keys().write(SETS.get(0), apis);
+            if (build.knowsLevel5() && nodes > 1 && killed) {
+                moveAndPurge(cluster, scratch);
+            }
             cluster.stopFounders();
             cluster.startFounders(jar);
             build.keys().write(SETS.get(1), apis);
@@ -49,6 +58,16 @@ record StoredNodes(Release build, int nodes, boolean killed) {
             }
         }
         pack(scratch.resolve(NodeProcesses.DATA));
+    }
+
+    /** Leaves an elected layout and a promise floor in the files. Nodes purge a deleted reserved key only after a minute. */
+    private void moveAndPurge(NodeProcesses cluster, Path scratch) {
+        String layout = cluster.api(1).base() + "/cluster/layout";
+        Http.Answer plan = LwwKeys.served(() -> Http.post(layout, JsonObject.of("w", nodes)));
+        assertThat(plan.status()).as(plan.body()).isEqualTo(200);
+        Path floor = scratch.resolve(NodeProcesses.DATA).resolve("node1/floor.json");
+        await().atMost(Duration.ofMinutes(5))
+                .until(() -> Files.exists(floor) && Http.get(layout).json().getValue("next") == null);
     }
 
     private void pack(Path data) throws IOException {
