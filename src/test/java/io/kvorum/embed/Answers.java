@@ -66,10 +66,11 @@ final class Answers {
                 : Stream.of(answer.json());
     }
 
-    void bus(String action, JsonObject message) {
+    JsonObject bus(String action, JsonObject message) {
         JsonObject answer = await(vertx.eventBus().<JsonObject>request("kvorum.node1.kv." + action, message))
                 .body();
         add(action + " " + message.encode(), answer);
+        return answer;
     }
 
     /** Adds the members of any object. */

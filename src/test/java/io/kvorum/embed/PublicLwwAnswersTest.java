@@ -2,20 +2,27 @@ package io.kvorum.embed;
 
 import static io.kvorum.embed.Answers.JSON;
 import static io.kvorum.embed.Answers.LINES;
+import static io.kvorum.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.PublicList;
 import io.kvorum.testing.TestNodes;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As {@link PublicAnswersTest}, for what came with 0.2.0: documents, ends, lists, batches, conditions and the status of members. */
+/** As {@link PublicAnswersTest}, for what came after 0.1.0. Much of it needs a node where the last write wins. */
 class PublicLwwAnswersTest {
     private static final String VALUE = "{\"value\":\"one\"}";
 
@@ -51,6 +58,8 @@ class PublicLwwAnswersTest {
         askForLists();
         askForBatches();
         askWithConditions();
+        askForCounters();
+        askAboutTheCluster();
         asked.http("GET /cluster/nodes", JSON, "");
         asked.http("GET /cluster/status", JSON, "");
         asked.http("POST /cluster/confirm", JSON, "");
@@ -72,6 +81,8 @@ class PublicLwwAnswersTest {
         asked.http("GET /kv?prefix=a&limit=2", JSON, "");
         asked.http("GET /kv?prefix=a&after=a1&values=true&r=all", JSON, "");
         asked.http("GET /kv?prefix=a&count=true", JSON, "");
+        asked.http("GET /kv?prefix=a&delimiter=1&partial=true", JSON, "");
+        asked.http("GET /kv?prefix=a&delimiter=1 in lines", LINES, "");
         asked.http("GET /kv?prefix=a&values=true in lines", LINES, "");
     }
 
@@ -82,6 +93,27 @@ class PublicLwwAnswersTest {
         asked.http("POST /kv of a failed condition", JSON, "[{\"key\":\"b\",\"value\":2,\"ifNoneMatch\":\"*\"}]");
         asked.http("POST /kv of a delete in lines", LINES, "{\"op\":\"delete\",\"key\":\"b\",\"ifMatch\":\"*\"}\n");
         asked.http("POST /kv of a broken line", LINES, "{\n");
+    }
+
+    private void askForCounters() {
+        asked.http("PATCH /kv/n?add=2&min=0&max=2&ttl=1h", JSON, "");
+        asked.http("PATCH /kv/n?add=1&max=2", JSON, "");
+        asked.http("PUT /kv/n?ttl=keep if present", JSON, "{\"value\":1}", "If-Match", "*");
+        asked.http("GET /kv/n?wait=20s", JSON, "");
+        asked.http("DELETE /kv/n?take=true", JSON, "");
+        asked.http("DELETE /kv/n?take=true", JSON, "");
+        asked.http("POST /kv of an add", JSON, "[{\"op\":\"patch\",\"key\":\"n\",\"add\":1}]");
+        asked.http("POST /kv of a take", JSON, "[{\"op\":\"delete\",\"key\":\"n\",\"take\":true}]");
+    }
+
+    private void askAboutTheCluster() {
+        asked.http("GET /cluster/layout", JSON, "");
+        asked.http("POST /cluster/layout", JSON, "{\"zones\":true,\"dryRun\":true}");
+        asked.http("POST /cluster/layout/cancel", JSON, "");
+        asked.http("GET /cluster/ranges", JSON, "");
+        asked.http("GET /cluster/explain/a1", JSON, "");
+        asked.http("GET /health/serving", JSON, "");
+        asked.http("GET /console/", JSON, "");
     }
 
     private void askWithConditions() {
@@ -111,6 +143,42 @@ class PublicLwwAnswersTest {
         asked.bus("list", prefix.copy().put("after", "m1").put("values", true));
         asked.bus("list", prefix.copy().put("count", true));
         asked.bus("delete", key.copy().put("ifMatch", "*"));
+        asked.bus("list", prefix.copy().put("delimiter", "2").put("partial", true));
+        asked.bus("patch", key.copy().put("add", 1).put("min", 0).put("max", 1));
+        asked.bus("get", key.copy().put("wait", "20s"));
+        asked.bus("batch", JsonObject.of("items", JsonArray.of(key.copy().put("op", "get"))));
+        asked.bus("delete", key.copy().put("take", true));
         PublicList.mustBeAmong(asked.lines(), "messages-lww");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void the_events_of_a_watch_have_all_that_they_had_in_the_release() {
+        String url = nodes.url("node1", "/kv/w");
+        assertThat(Http.put(url + "?ttl=1h", "one").status()).isEqualTo(200);
+        JsonObject follower = asked.bus("watch", JsonObject.of("key", "w", "state", true, "values", true));
+        EventBus bus = nodes.vertx("node1").eventBus();
+        JsonObject pulled;
+        do {
+            pulled = await(bus.<JsonObject>request("kvorum.node1.kv.watch.next", follower))
+                    .body();
+            asked.add("watch.next", pulled);
+        } while (!pulled.encode().contains("\"synced\""));
+        await(bus.request("kvorum.node1.kv.watch.close", follower));
+
+        try (EventSource events =
+                new EventSource(URI.create(url).getPort(), "/kv?prefix=w&watch=true&state=true&values=true")) {
+            for (String name : List.of("resync", "put", "synced")) {
+                addNext(name, events);
+            }
+            assertThat(Http.delete(url).status()).isEqualTo(200);
+            addNext("delete", events);
+        }
+        PublicList.mustBeAmong(asked.lines(), "events");
+    }
+
+    private void addNext(String name, EventSource events) {
+        EventSource.Event event = events.next(name);
+        asked.add("event " + name, JsonObject.of("id", event.id(), "data", event.data()));
     }
 }

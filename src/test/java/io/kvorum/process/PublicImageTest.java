@@ -28,6 +28,8 @@ class PublicImageTest {
                         found("compose.yaml", "\\$\\{CLUSTER_[A-Z_]+:-[^}]*}"),
                         found("compose.secure.yaml", "\\$\\{CLUSTER_[A-Z_]+(:-[^}]*})?"),
                         found("kvorum.service", "^(User|StateDirectory|WorkingDirectory)=.*|/(opt|etc)/kvorum/[a-z.]+"),
+                        found("../src/main/distribution/bin/kvorum", "KVORUM_[A-Z_]+|JAVA_HOME"),
+                        found("../src/main/distribution/bin/kvorum.cmd", "KVORUM_JAVA_OPTS|JAVA_HOME"),
                         found("build-image", "\\$\\{CLUSTER_[A-Z_]+"),
                         found("local-cluster", "\\$\\{CLUSTER_[A-Z_]+"))
                 .flatMap(lines -> lines)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.Entry;
 import io.kvorum.api.Kvorum;
@@ -12,7 +14,10 @@ import io.kvorum.api.UnavailableException;
 import io.kvorum.api.UnknownOutcomeException;
 import io.kvorum.embedded.KvorumNode;
 import io.kvorum.spring.Clients;
+import java.io.IOException;
 import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,6 +94,24 @@ class KvorumSessionRepositoryIT {
                 .isNull();
         assertThat(sessions.findById("\0/../" + "x".repeat(5000))).isNull();
         assertThat(stored()).singleElement().extracting(Entry::key).asString().doesNotContain(id);
+    }
+
+    @Test
+    void session_of_the_release_is_found_and_written_again_the_same() throws IOException {
+        JsonNode released = new ObjectMapper()
+                .readTree(Files.readString(Path.of("../../test/resources/released/950d0d0/spring-session.json")));
+        byte[] value = released.get("value").binaryValue();
+        kv.put(released.get("key").asText(), value);
+
+        KvorumSession session = new KvorumSessionRepository(
+                        kv, "shop:%", List.of(), getClass().getClassLoader())
+                .findById(released.get("id").asText());
+
+        assertThat(session.getCreationTime()).isEqualTo(released.get("created").asText());
+        assertThat(session.getMaxInactiveInterval()).isEqualTo(Duration.ofDays(30));
+        assertThat(session.<String>getAttribute("user")).isEqualTo("ada");
+        assertThat(session.<List<Integer>>getAttribute("cart")).containsExactly(1, 2);
+        assertThat(SessionData.decode(value).encode()).isEqualTo(value);
     }
 
     @Test
