@@ -13,6 +13,7 @@ import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
@@ -62,9 +63,16 @@ public final class CoordinatorService {
      * @param bus leads to this node's storage
      * @param wire leads to the other nodes
      * @param readBytes what reads of large records may take of the heap at present
+     * @param busy when this loop defers calls
      */
     public record Ports(
-            NodeBus bus, Wire wire, Scheduler scheduler, ClusterClock clock, Entropy entropy, LongSupplier readBytes) {}
+            NodeBus bus,
+            Wire wire,
+            Scheduler scheduler,
+            ClusterClock clock,
+            Entropy entropy,
+            LongSupplier readBytes,
+            BusyThresholds busy) {}
 
     /** Who is told of what happens inside. */
     public record Listeners(ReplicationListener replication, TransferListener transfer) {}
@@ -80,7 +88,7 @@ public final class CoordinatorService {
         this.view = view;
         scheduler = ports.scheduler();
         storage = new OwnStorage(ports.bus(), view.readGate(), ports.clock());
-        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
+        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());
         cluster = new ClusterMembers(config, starting, address, storage, view, ports, dependents(listeners));
         Members members = cluster.members();
         PeerReplicas others = new PeerReplicas(peers(), ports.clock());

@@ -23,7 +23,7 @@ import io.vertx.core.Future;
  * Coordinates plain reads and writes on a front loop, so that the home loop only has the store's part of them. A request that needs a
  * round, or that may have to wait for the start, a level or the clocks, is handed to the home loop as a whole. Used on its front loop.
  */
-final class FrontService {
+public final class FrontService {
     private final CoordinatorService service;
     private final HomeLoop home;
     private final CoordinatorService.Ports ports;
@@ -36,7 +36,7 @@ final class FrontService {
      * @param service that of the home loop, which has started
      * @param ports of this loop
      */
-    FrontService(
+    public FrontService(
             KvorumConfig config,
             CoordinatorService service,
             NodeView view,
@@ -49,7 +49,7 @@ final class FrontService {
                 view::topology, view::lives, service.members().levels()::levels);
         links = new FrontLinks(
                 service.peers(), home, known, ports.wire(), ports.clock(), ports.scheduler()::soon, ports.entropy());
-        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes());
+        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());
         Replicas replicas = new ClusterReplicas(
                 settings.self(),
                 service.storage().onFrontLoop(ports.bus()),
@@ -66,7 +66,7 @@ final class FrontService {
     }
 
     /** Answers what {@link CoordinatorService#request} answers. */
-    Future<?> request(Question<?> question) {
+    public Future<?> request(Question<?> question) {
         if (question instanceof CoordinatorMessages.Read read) {
             return read(read);
         }
@@ -105,7 +105,7 @@ final class FrontService {
     }
 
     /** Items that wait to be sent to peers. Callable from any thread. */
-    int waitingForPeers() {
+    public int waitingForPeers() {
         return links.waiting();
     }
 }

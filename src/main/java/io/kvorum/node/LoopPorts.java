@@ -12,6 +12,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Names;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.runtime.SystemNames;
 import io.kvorum.runtime.VertxNames;
 import io.kvorum.runtime.VertxScheduler;
@@ -62,7 +63,8 @@ final class LoopPorts implements AutoCloseable {
                 scheduler,
                 shared.clusterClock(),
                 shared.entropy(),
-                shared.readBytes());
+                shared.readBytes(),
+                BusyThresholds.DEFAULT);
         delay = new LoopDelay(shared.registry(), scheduler, shared.clock());
         delay.start();
         showProcessorTime(shared.registry(), loop == NodeBus.HOME_LOOP ? "home" : "front" + loop);

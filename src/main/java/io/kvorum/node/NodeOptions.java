@@ -12,6 +12,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.ring.Placement;
@@ -92,7 +93,7 @@ public final class NodeOptions {
         return new Backoff(200, 5_000, entropy);
     }
 
-    static ReplicationSettings replication(KvorumConfig config, LongSupplier readBytes) {
+    static ReplicationSettings replication(KvorumConfig config, LongSupplier readBytes, BusyThresholds busy) {
         return new ReplicationSettings(
                 config.node().id(),
                 config.conflicts(),
@@ -100,7 +101,8 @@ public final class NodeOptions {
                 config.quorum().peerTimeoutMs(),
                 config.limits().hintRecords(),
                 readBytes,
-                retention(config));
+                retention(config),
+                busy);
     }
 
     /** How long tombstones are kept, and how long what they supersede may be under way. */

@@ -61,10 +61,10 @@ public final class Coordinator {
                 new ReadRepair(settings, ports),
                 new ReplicaPace(settings.peerTimeoutMillis()),
                 largeReads,
-                new DeferredCalls(ports.scheduler(), ReadCoordination.BUSY_READS));
+                new DeferredCalls(ports.scheduler(), settings.busy().reads()));
         this.lists = new ListCoordination.Shared(
                 new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
-        this.copies = new WriteFanOut(settings.self(), ports);
+        this.copies = new WriteFanOut(settings.self(), settings.busy().writes(), ports);
         this.rounds = rounds;
     }
 

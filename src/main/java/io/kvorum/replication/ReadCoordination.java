@@ -24,9 +24,6 @@ import java.util.concurrent.TimeUnit;
  * of its key together, not only those that happened to be asked first.
  */
 final class ReadCoordination {
-    /** With so many reads under way, the fetches that only serve read repair are deferred. */
-    static final int BUSY_READS = 4;
-
     private final ReadRequest request;
     private final List<String> order;
     private final Quorum quorum;
@@ -192,6 +189,7 @@ final class ReadCoordination {
             return;
         }
         if (crowded && answer.future().succeeded() && observer == null && taken == 0) {
+            ports.listener().deferred(ReplicationListener.Kind.READ);
             shared.deferred().add(node, () -> guarded(() -> fetch(node)));
         } else {
             shared.deferred().send(node);

@@ -13,6 +13,9 @@ public interface ReplicationListener {
     /** Another replica was asked because this one had not answered a read in the usual time. */
     void hedged(String node);
 
+    /** A copy or a fetch that no quorum needs waits for the next call to its replica. */
+    default void deferred(Kind kind) {}
+
     /** A stale replica was brought up to date after a read or a comparison. */
     void repaired(String node);
 

@@ -12,16 +12,29 @@ import java.util.function.LongSupplier;
  * @param redeliveryRecords records kept in memory for each peer that missed them
  * @param readBytes bytes of memory that reads of large records may take together at present; callable from any thread
  * @param retention how long tombstones are kept
+ * @param busy when calls are deferred
  */
 public record ReplicationSettings(
         String self,
-
         ConflictPolicy policy,
         RepairMode repair,
         long peerTimeoutMillis,
         int redeliveryRecords,
         LongSupplier readBytes,
-        Retention retention) {
+        Retention retention,
+        BusyThresholds busy) {
+    /** With the default thresholds. */
+    public ReplicationSettings(
+            String self,
+            ConflictPolicy policy,
+            RepairMode repair,
+            long peerTimeoutMillis,
+            int redeliveryRecords,
+            LongSupplier readBytes,
+            Retention retention) {
+        this(self, policy, repair, peerTimeoutMillis, redeliveryRecords, readBytes, retention, BusyThresholds.DEFAULT);
+    }
+
     /** Whether only a round can tell what stands of a key in this state. Where siblings are kept, promises mean nothing. */
     boolean goesByRounds(Versioned state) {
         return state.isReserved() && policy == ConflictPolicy.LWW;

@@ -14,8 +14,6 @@ import java.util.function.Supplier;
  * protocol a deferred copy is only a slow message. Used on one loop.
  */
 final class WriteFanOut {
-    static final int BUSY_WRITES = 8;
-
     /** A write does not rely on a peer that takes so many times as long as another, such as one in a distant zone. */
     private static final int SLOW = 2;
 
@@ -38,10 +36,10 @@ final class WriteFanOut {
     /** Whether one of {@link #called} is slow, suspected or down. No copy waits then. */
     private boolean callsAll;
 
-    WriteFanOut(String self, ReplicationPorts ports) {
+    WriteFanOut(String self, int busyWrites, ReplicationPorts ports) {
         this.self = self;
         this.ports = ports;
-        this.deferred = new DeferredCalls(ports.scheduler(), BUSY_WRITES);
+        this.deferred = new DeferredCalls(ports.scheduler(), busyWrites);
     }
 
     /** Counts a write until it has its answer. */
@@ -104,6 +102,7 @@ final class WriteFanOut {
     }
 
     void defer(String node, Runnable copy) {
+        ports.listener().deferred(ReplicationListener.Kind.WRITE);
         deferred.add(node, copy);
     }
 

@@ -33,6 +33,7 @@ public final class Violation extends AssertionError {
         ATTRIBUTES_STAY("what a node does not know in a record it keeps and passes on"),
         OLDER_BUILDS_UNDERSTAND("no node is sent what its build does not know"),
         CHANGES_OF_MEMBERS_STAY("a node that was let go stays away"),
+        COORDINATORS_LEARN("a replica counts only once the coordinator knows its member list"),
         MOVES_END_ONCE("a move ends, and in one way for all nodes"),
         NO_FAILURE_WITHOUT_FAULT("without a fault no request fails"),
         NO_SURPRISE("nothing fails in a way that nobody foresaw"),

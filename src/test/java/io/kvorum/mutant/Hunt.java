@@ -67,12 +67,12 @@ final class Hunt implements AutoCloseable {
         try (Laboratory laboratory = new Laboratory(mutant.edits(), changed)) {
             if (mutant.caughtBy() instanceof Check.TestClass test) {
                 caught = laboratory.test(test.name());
-            } else {
+            } else if (mutant.caughtBy() instanceof Check.Seeds known) {
                 while (caught == null && tried < seeds.length) {
                     seed = seeds[tried++];
-                    caught = laboratory.simulate(seed);
+                    caught = laboratory.simulate(seed, known.tuned());
                 }
-                noticed = new Check.Seeds(seed, null);
+                noticed = new Check.Seeds(seed, null, known.tuned());
             }
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
@@ -85,9 +85,9 @@ final class Hunt implements AutoCloseable {
                 .computeIfAbsent(
                         check,
                         asked -> Optional.ofNullable(
-                                asked instanceof Check.TestClass test
-                                        ? real.test(test.name())
-                                        : real.simulate(((Check.Seeds) asked).first())))
+                                asked instanceof Check.Seeds seeds
+                                        ? real.simulate(seeds.first(), seeds.tuned())
+                                        : real.test(((Check.TestClass) asked).name())))
                 .orElse(null);
     }
 

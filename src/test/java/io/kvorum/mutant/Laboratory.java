@@ -57,7 +57,7 @@ final class Laboratory implements AutoCloseable {
         new MutantCompiler(sources, classes).compile(files, edits, directory);
         loader = new MutantLoader(List.of(directory, testClasses, classes));
         try {
-            simulation = loaded(SIMULATION).getMethod("broken", long.class);
+            simulation = loaded(SIMULATION).getMethod("broken", long.class, boolean.class);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException(SIMULATION + " cannot be called", e);
         }
@@ -77,9 +77,9 @@ final class Laboratory implements AutoCloseable {
     }
 
     /** Runs one seed; null when it keeps every promise. */
-    Caught simulate(long seed) {
+    Caught simulate(long seed, boolean tuned) {
         try {
-            String[] broken = (String[]) simulation.invoke(null, seed);
+            String[] broken = (String[]) simulation.invoke(null, seed, tuned);
             return broken.length == 0 ? null : new Caught(broken[0], broken[1], 0);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Seed " + seed + " fails in a way that nobody foresaw", e);

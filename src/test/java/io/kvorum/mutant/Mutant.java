@@ -29,8 +29,9 @@ record Mutant(String name, String description, List<Edit> edits, Check caughtBy)
          *
          * @param first the first of the seeds 1, 2, 3… that notices; tried before the others
          * @param promise what that seed says is broken
+         * @param tuned whether the seeds draw busy coordinators, front loops and small memories
          */
-        record Seeds(long first, Promise promise) implements Check {}
+        record Seeds(long first, Promise promise, boolean tuned) implements Check {}
 
         /**
          * A test class.
@@ -56,7 +57,11 @@ record Mutant(String name, String description, List<Edit> edits, Check caughtBy)
     }
 
     Mutant caughtBySeed(long first, Promise promise) {
-        return new Mutant(name, description, edits, new Check.Seeds(first, promise));
+        return new Mutant(name, description, edits, new Check.Seeds(first, promise, false));
+    }
+
+    Mutant caughtByTunedSeed(long first, Promise promise) {
+        return new Mutant(name, description, edits, new Check.Seeds(first, promise, true));
     }
 
     Mutant caughtByTest(String testClass, String because) {

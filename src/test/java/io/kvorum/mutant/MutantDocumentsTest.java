@@ -79,7 +79,7 @@ class MutantDocumentsTest {
 
     private static String row(Mutant mutant) {
         String caughtBy = mutant.caughtBy() instanceof Check.Seeds seeds
-                ? seeds.promise().text() + " | " + seeds.first()
+                ? seeds.promise().text() + " | " + seeds.first() + (seeds.tuned() ? ", tuned" : "")
                 : test((Check.TestClass) mutant.caughtBy()) + " | ";
         return "| `" + mutant.name() + "` | " + mutant.description() + " | " + caughtBy + " |";
     }

@@ -10,6 +10,7 @@ final class Mutants {
                     VersionMutants.ALL,
                     QuorumMutants.ALL,
                     MemberMutants.ALL,
+                    TuningMutants.ALL,
                     RoundMutants.ALL,
                     AddMutants.ALL,
                     ReservedPurgeMutants.ALL,

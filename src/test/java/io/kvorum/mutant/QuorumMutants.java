@@ -33,7 +33,9 @@ final class QuorumMutants {
                     .caughtByTest("replication.ListCoordinationTest", LISTS_NOTHING),
             Mutant.of("stale-key-proves-a-prefix", "A prefix is listed for a key that only some of its replicas hold.")
                     .in("replication/ListCandidate.java", "} else if (key.isAlike()) {", "} else {")
-                    .caughtByTest("sim.ListSimulationTest", LISTS_NOTHING),
+                    .caughtByTest(
+                            "sim.ListSimulationTest#prefix_whose_keys_only_a_stale_replica_holds_is_left_out",
+                            LISTS_NOTHING),
             Mutant.of(
                             "prefix-judged-by-first-keys",
                             "A prefix is left out when the first key of each member below it is deleted.")

@@ -154,7 +154,8 @@ final class StorageMutants {
                             TABLE,
                             "if (slots[slot] != 0) {\n                slots[slot] = entry(hashed, slabs.add(record));",
                             "if (slots[slot] != 0) {\n                slabs.add(record);")
-                    .caughtByTest("storage.StoreMemoryTest", "a simulated store is too small to have gaps to fill"),
+                    .caughtByTest(
+                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("removed-key-hides-others", "What lies behind a removed key in its table is not found any more.")
                     .in(TABLE, "if (fromFirst >= ((next - free) & last)) {", "if (fromFirst < 0) {")
                     .caughtByTest(
@@ -164,10 +165,12 @@ final class StorageMutants {
                             TABLE,
                             "while (slots[slot] != 0 && slots[slot] != entry) {",
                             "while (slots[slot] != 0 && (slots[slot] & ~LOCATION) != (entry & ~LOCATION)) {")
-                    .caughtByTest("storage.StoreMemoryTest", "a simulated store is too small to have gaps to fill"),
+                    .caughtByTest(
+                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("record-written-over-by-a-smaller-one", "A record takes the place of any that is not smaller.")
                     .in(SLABS, "room(length) != room(", "room(length) > room(")
-                    .caughtByTest("storage.StoreMemoryTest", "a simulated store is too small to have gaps to fill"),
+                    .caughtByTest(
+                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("large-record-written-over", "Nor does a large one wait for a snapshot that still reads it.")
                     .in(SLABS, "length > LARGE || ", "")
                     .caughtByTest("storage.StoreMemoryTest", "a simulated record is never that large"),

@@ -18,6 +18,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.RecordedEvents;
@@ -84,7 +85,8 @@ class CoordinatorServiceTest {
                         time.scheduler(),
                         new ClusterClock(time.clock(), config.clock().maxSkewMs()),
                         entropy,
-                        () -> Long.MAX_VALUE),
+                        () -> Long.MAX_VALUE,
+                        BusyThresholds.DEFAULT),
                 new CoordinatorService.Listeners(
                         new RecordedEvents(), new TransferMeters(new SimpleMeterRegistry(), view)));
         assertThat(service.start().succeeded()).isTrue();

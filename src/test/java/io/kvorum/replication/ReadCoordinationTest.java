@@ -48,7 +48,7 @@ class ReadCoordinationTest {
     /** Answers a read that began while many others waited. */
     private void answerReadAmongMany() {
         node.replicas.lookShows(known);
-        for (int i = 1; i < ReadCoordination.BUSY_READS; i++) {
+        for (int i = 1; i < BusyThresholds.DEFAULT.reads(); i++) {
             node.read();
         }
         node.replicas.answerAtOnce("node2", recent);
@@ -67,7 +67,7 @@ class ReadCoordinationTest {
 
     @Test
     void a_fetch_waits_its_own_time_for_company_although_earlier_ones_have_left_meanwhile() {
-        DeferredCalls deferred = new DeferredCalls(node.time.scheduler(), ReadCoordination.BUSY_READS);
+        DeferredCalls deferred = new DeferredCalls(node.time.scheduler(), BusyThresholds.DEFAULT.reads());
         List<String> sent = new ArrayList<>();
         deferred.add("node2", () -> sent.add("first"));
         node.time.advance(DeferredCalls.LONGEST_MILLIS - 1);

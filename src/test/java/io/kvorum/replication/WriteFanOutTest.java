@@ -21,10 +21,10 @@ class WriteFanOutTest {
     @BeforeEach
     void keepBusy() {
         node.replicas.selfIsDurable();
-        for (int i = 1; i < WriteFanOut.BUSY_WRITES; i++) {
+        for (int i = 1; i < BusyThresholds.DEFAULT.writes(); i++) {
             node.write();
         }
-        assertThat(node.replicas.stores()).hasSize(2 * (WriteFanOut.BUSY_WRITES - 1));
+        assertThat(node.replicas.stores()).hasSize(2 * (BusyThresholds.DEFAULT.writes() - 1));
         node.replicas.stores().clear();
     }
 
@@ -44,7 +44,7 @@ class WriteFanOutTest {
 
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node2", "node3", "node3", "node3");
         assertThat(node.replicas.stores())
-                .extracting(call -> call.item().versioned().last().dot().counter() - WriteFanOut.BUSY_WRITES)
+                .extracting(call -> call.item().versioned().last().dot().counter() - BusyThresholds.DEFAULT.writes())
                 .containsExactly(0L, 1L, 0L, 1L, 2L);
     }
 
@@ -137,8 +137,10 @@ class WriteFanOutTest {
     @Test
     void no_replica_is_spare_during_a_move_or_when_the_chosen_peer_is_down() {
         WriteFanOut copies = new WriteFanOut(
-                "node1", new ReplicationPorts(node.replicas, node.time.clock(), node.time.scheduler(), node.events));
-        for (int i = 0; i < WriteFanOut.BUSY_WRITES; i++) {
+                "node1",
+                BusyThresholds.DEFAULT.writes(),
+                new ReplicationPorts(node.replicas, node.time.clock(), node.time.scheduler(), node.events));
+        for (int i = 0; i < BusyThresholds.DEFAULT.writes(); i++) {
             copies.count(Promise.promise().future());
         }
         Quorum quorum = new Quorum(List.of("node1", "node2", "node3"), 2);

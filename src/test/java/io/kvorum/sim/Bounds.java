@@ -3,10 +3,13 @@ package io.kvorum.sim;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.node.CoordinatorService;
+import io.kvorum.node.StorageService;
 import io.kvorum.peer.Wire;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.buffer.Buffer;
 
-/** Looks at what could grow: batches as they travel, and what waits in each node, every quarter of a second. */
+/** Looks at what could grow: batches as they travel, and the queues and records of each node, every quarter of a second. */
 final class Bounds {
     private static final long EVERY_NANOS = 250_000_000L;
     /** Three lanes to each peer for what is small, each with eight batches waiting at the most, see {@code peer.Lane}. */
@@ -34,6 +37,12 @@ final class Bounds {
         require(
                 coordinator.peers().waiting() <= mostCalls,
                 node.id() + " has " + coordinator.peers().waiting() + " calls waiting");
+        for (SimFront front : process.fronts()) {
+            require(
+                    front.waitingForPeers() <= mostCalls,
+                    node.id() + " has " + front.waitingForPeers() + " calls waiting on a front loop");
+        }
+        lookAtMemory(node, process.storage());
         for (SimNode other : cluster.nodes()) {
             if (other == node) {
                 // What its full disk took back is kept whatever the setting.
@@ -44,6 +53,28 @@ final class Bounds {
                     waiting <= cluster.settings().hintRecords(),
                     node.id() + " keeps " + waiting + " records for " + other.id());
         }
+    }
+
+    /**
+     * Records may pass their limit by the writes that waited for the disk when it was reached, and by growing clocks. Here that is less
+     * than the limit again, also after a recovery. One record with siblings may be larger than that.
+     */
+    private void lookAtMemory(SimNode node, StorageService storage) {
+        if (storage.recordMemory() > storage.takenMemory()) {
+            cluster.coverage().count("records off the heap");
+        }
+        MemorySettings memory = cluster.tuning().memory();
+        long excess = -storage.freeRecordMemory();
+        if (excess > 0 && cluster.settings().policy() == ConflictPolicy.LWW && !mayRecoverWithoutBound(memory)) {
+            cluster.coverage().count("full memory judged");
+            require(excess <= memory.recordBytes(), node.id() + " holds " + excess + " bytes beyond " + memory);
+        }
+    }
+
+    /** A crash brings removed records back, see {@link MemorySettings#excessBytes}. */
+    private boolean mayRecoverWithoutBound(MemorySettings memory) {
+        return memory.excessBytes() == Long.MAX_VALUE
+                && (cluster.settings().keepSeconds() > 0 || cluster.coverage().times("record removed") > 0);
     }
 
     /** A batch is as large as it may be, unless it is a single record that is larger. */

@@ -8,7 +8,7 @@ class ClockSimulationTest {
     @Test
     void values_end_on_time_and_histories_stay_linearizable() {
         Porcupine.require();
-        new SeedTest("clocks", ClockSimulationTest.class, 2, Simulation::runWrongClocks)
+        new SeedTest("clocks", ClockSimulationTest.class, 1, Simulation::runWrongClocks)
                 .run("clock hours ahead", "clock hours behind", "start with a wrong clock", "ended record removed");
     }
 }

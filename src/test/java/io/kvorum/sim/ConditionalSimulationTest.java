@@ -7,8 +7,6 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose clients write conditionally. {@link SeedTest} has the properties of {@code conditional}. */
 class ConditionalSimulationTest {
-    private static final int DEFAULT_SEEDS = 2;
-
     /** A seed has some 70 histories, but a single one may have none. */
     private static final int FEWEST_HISTORIES_OF_A_SEED = 30;
 
@@ -22,24 +20,22 @@ class ConditionalSimulationTest {
 
     @Test
     void histories_of_every_key_are_linearizable() {
-        new SeedTest("conditional", ConditionalSimulationTest.class, DEFAULT_SEEDS, Simulation::runConditional)
-                .run(run -> {
-                    run.coverage()
-                            .requireAll(
-                                    "round failed", "client heard outcome_unknown", "plain write that rounds must see");
-                    Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
-                    // A proof that was asked for, and cut short by its time, must not pass for one.
-                    if (Math.max(run.seeds(), Long.getLong("conditional.seeds", 0)) >= SEEDS_OF_A_PROOF) {
-                        Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
-                        run.coverage()
-                                .requireAll(
-                                        "confirmed",
-                                        "disk wiped",
-                                        "salvaged",
-                                        "node let go",
-                                        "purge of a register asked",
-                                        "reserved keys purged");
-                    }
-                });
+        new SeedTest("conditional", ConditionalSimulationTest.class, 2, Simulation::runConditional).run(run -> {
+            run.coverage()
+                    .requireAll("round failed", "client heard outcome_unknown", "plain write that rounds must see");
+            Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
+            // A proof that was asked for, and cut short by its time, must not pass for one.
+            if (Math.max(run.seeds(), Long.getLong("conditional.seeds", 0)) >= SEEDS_OF_A_PROOF) {
+                Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
+                run.coverage()
+                        .requireAll(
+                                "confirmed",
+                                "disk wiped",
+                                "salvaged",
+                                "node let go",
+                                "purge of a register asked",
+                                "reserved keys purged");
+            }
+        });
     }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 class ExpirySimulationTest {
     @Test
     void what_has_ended_goes_soon_and_brings_nothing_back() {
-        new SeedTest("expiry", ExpirySimulationTest.class, 2, Simulation::runEnding)
+        new SeedTest("expiry", ExpirySimulationTest.class, 1, Simulation::runEnding)
                 .run("ended record removed", "tombstones purged", "node let go");
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -135,7 +136,14 @@ record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int 
 
     @Override
     public String toString() {
-        return "%s at %.3f s for %.3f s, %s/%s, amount %d"
-                .formatted(kind, atMillis / 1e3, forMillis / 1e3, SimSettings.id(node), SimSettings.id(other), amount);
+        return String.format(
+                Locale.ROOT,
+                "%s at %.3f s for %.3f s, %s/%s, amount %d",
+                kind,
+                atMillis / 1e3,
+                forMillis / 1e3,
+                SimSettings.id(node),
+                SimSettings.id(other),
+                amount);
     }
 }

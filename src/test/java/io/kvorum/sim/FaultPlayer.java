@@ -270,6 +270,9 @@ final class FaultPlayer {
     /** Mends everything that is still broken, and starts whoever is down. */
     void mendAll() {
         over = true;
+        // Only a restart gives a node more memory.
+        boolean needsMemory = cluster.tuning().hasSmallMemory();
+        cluster.tune(cluster.tuning().withAmpleMemory());
         cluster.network().healAll();
         int members = cluster.settings().nodes();
         for (int i = 0; i < cluster.nodes().size(); i++) {
@@ -282,7 +285,7 @@ final class FaultPlayer {
             node.slowDisk(0);
             node.clock().skew(0);
             node.resume();
-            if (node.isTooOld()) {
+            if (needsMemory || node.isTooOld()) {
                 node.kill();
             }
             if (everStarted) {

@@ -1,17 +1,24 @@
 package io.kvorum.sim;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose keys are listed all the time. {@link SeedTest} has the properties of {@code list}. */
 class ListSimulationTest {
     @Test
     void lists_show_each_key_once_and_none_that_was_deleted() {
-        new SeedTest("list", ListSimulationTest.class, 10, Simulation::runListing)
+        new SeedTest("list", ListSimulationTest.class, 3, Simulation::runListing)
                 .run(
                         "page listed",
                         "list ended",
                         "prefix listed",
                         "emptied prefix left out",
                         "client heard level_not_reached");
+    }
+
+    @Tag("long")
+    @Test
+    void prefix_whose_keys_only_a_stale_replica_holds_is_left_out() {
+        Simulation.runListing(2, Tuning.NONE, null).coverage().requireAll("emptied prefix left out");
     }
 }

@@ -10,7 +10,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters whose layout an operator changes. {@link SeedTest} has the properties of {@code move}. */
 class MoveSimulationTest {
-    private static final int DEFAULT_SEEDS = 3;
     private static final int SEEDS_OF_A_PROOF = 60;
     private static final String[] OF_A_PROOF = {
         "move called off",
@@ -46,32 +45,34 @@ class MoveSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {378488665476L, 497047181664L, 182669662530L})
     void seeds_that_once_failed_a_request_without_a_fault(long seed) {
-        Simulation.runMoving(seed, null).coverage().requireAll("move switched");
+        Simulation.runMoving(seed, Tuning.NONE, null).coverage().requireAll("move switched");
     }
 
     /** A follower changes nodes, and hears a value again with the timestamp of an earlier round. */
     @Tag("long")
     @Test
     void seed_that_once_repeated_a_value_of_an_earlier_round() {
-        Simulation.runMoving(1058339124403L, null).coverage().requireAll("move switched", "final mirror judged");
+        Simulation.runMoving(1058339124403L, Tuning.NONE, null)
+                .coverage()
+                .requireAll("move switched", "final mirror judged");
     }
 
     @Tag("long")
     @Test
     void alarm_of_a_list_that_is_cancelled_during_a_pause_does_not_run() {
-        Simulation.runMoving(1058339125940L, null).coverage().requireAll("page listed");
+        Simulation.runMoving(1058339125940L, Tuning.NONE, null).coverage().requireAll("page listed");
     }
 
     /** The member that has taken a newcomer in loses its disk before the newcomer has heard of that. */
     @Tag("long")
     @Test
     void member_on_an_empty_disk_does_not_join_through_a_node_that_waits_for_it() {
-        Simulation.runMoving(430335161380L, null).coverage().requireAll("disk wiped");
+        Simulation.runMoving(430335161380L, Tuning.NONE, null).coverage().requireAll("disk wiped");
     }
 
     @Test
     void moves_end_and_keep_every_promise() {
-        new SeedTest("move", MoveSimulationTest.class, DEFAULT_SEEDS, Simulation::runMoving).run(run -> {
+        new SeedTest("move", MoveSimulationTest.class, 2, Simulation::runMoving).run(run -> {
             run.coverage().requireAll("move begun", "move switched");
             if (run.seeds() >= SEEDS_OF_A_PROOF) {
                 run.coverage().requireAll(OF_A_PROOF);

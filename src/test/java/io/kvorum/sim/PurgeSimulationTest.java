@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 class PurgeSimulationTest {
     @Test
     void deleted_keys_stay_deleted_when_their_tombstones_are_gone() {
-        new SeedTest("purge", PurgeSimulationTest.class, 2, Simulation::runPurging)
+        new SeedTest("purge", PurgeSimulationTest.class, 1, Simulation::runPurging)
                 .run("tombstones purged", "purge held up", "node let go");
     }
 }

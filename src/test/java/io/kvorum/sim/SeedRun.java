@@ -6,6 +6,7 @@ import io.kvorum.testing.Coverage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -136,16 +137,17 @@ final class SeedRun {
 
     @Override
     public synchronized String toString() {
-        return "%,d seeds from %d to %d, %,d failed; %.1f virtual hours, %,d operations, %,d of them answered, %,d events%n%s"
-                .formatted(
-                        seeds + failures.size(),
-                        from,
-                        last,
-                        failures.size(),
-                        virtualNanos / 3.6e12,
-                        operations,
-                        acknowledged,
-                        events,
-                        coverage);
+        return String.format(
+                Locale.ROOT,
+                "%,d seeds from %d to %d, %,d failed; %.1f virtual hours, %,d operations, %,d of them answered, %,d events%n%s",
+                seeds + failures.size(),
+                from,
+                last,
+                failures.size(),
+                virtualNanos / 3.6e12,
+                operations,
+                acknowledged,
+                events,
+                coverage);
     }
 }

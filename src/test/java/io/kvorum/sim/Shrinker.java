@@ -9,7 +9,7 @@ final class Shrinker {
     private Shrinker() {}
 
     /** The few faults without any of which the promise is kept. */
-    static List<Fault> shrink(long seed, List<Fault> faults, Violation.Promise promise) {
+    static List<Fault> shrink(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
         List<Fault> needed = new ArrayList<>(faults);
         boolean smaller = true;
         while (smaller) {
@@ -17,7 +17,7 @@ final class Shrinker {
             for (int i = needed.size() - 1; i >= 0; i--) {
                 List<Fault> fewer = new ArrayList<>(needed);
                 fewer.remove(i);
-                if (breaks(seed, fewer, promise)) {
+                if (breaks(seed, tuning, fewer, promise)) {
                     needed = fewer;
                     smaller = true;
                 }
@@ -26,9 +26,9 @@ final class Shrinker {
         return needed;
     }
 
-    private static boolean breaks(long seed, List<Fault> faults, Violation.Promise promise) {
+    private static boolean breaks(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
         try {
-            return Simulation.run(seed, faults, null) == null;
+            return Simulation.run(seed, tuning, faults, null) == null;
         } catch (Violation violation) {
             return violation.promise() == promise;
         }

@@ -44,8 +44,18 @@ final class SimBus implements Bus {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        return ask(address, question, timeoutMillis, loop::later, loop::later);
+    }
+
+    /** Asks by these ways for the question and for its answer. */
+    @SuppressWarnings("unchecked")
+    <A> Future<A> ask(
+            String address,
+            Question<A> question,
+            long timeoutMillis,
+            Consumer<Runnable> there,
+            Consumer<Runnable> back) {
         spy.accept(question);
         Promise<A> answer = Promise.promise();
         Function<Question<?>, Future<?>> handler = handlers.get(address);
@@ -58,8 +68,8 @@ final class SimBus implements Bus {
                 Math.max(1, timeoutMillis),
                 () -> answer.tryFail(
                         new KvorumException(FailureCode.OUTCOME_UNKNOWN, "No answer from " + address + " in time")));
-        loop.later(() -> handled(handler, question)
-                .onComplete(done -> loop.later(() -> {
+        there.accept(() -> handled(handler, question)
+                .onComplete(done -> back.accept(() -> {
                     timeout.cancel();
                     if (done.succeeded()) {
                         answer.tryComplete((A) done.result());

@@ -82,7 +82,8 @@ final class SimClient {
         if (draw < 45) {
             read(node, key, level(), ended);
         } else if (draw < 90) {
-            write(node, key, name + "-" + calls++, ttl(), useContext() ? contexts.get(key) : null, level(), ended);
+            String text = name + "-" + calls++ + cluster.tuning().padding();
+            write(node, key, text, ttl(), useContext() ? contexts.get(key) : null, level(), ended);
         } else {
             write(node, key, null, 0, useContext() ? contexts.get(key) : null, level(), ended);
         }
@@ -123,11 +124,13 @@ final class SimClient {
         ReadRequest request = Requests.read(key, level, deadline());
         cluster.log(() -> name + " reads " + key + " at " + node.id() + " r=" + level);
         boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+        KnownEpochs epochs = new KnownEpochs(cluster);
         call(node, new CoordinatorMessages.Read(request), answer -> {
             if (answer != null && answer.succeeded()) {
                 Versioned versioned = answer.result().versioned();
                 contexts.put(key, ContextToken.of(versioned).encode(key));
                 cluster.log(() -> name + " read " + answer.result());
+                epochs.requireLearnt(node, answer.result().evidence());
                 read.answered(Seen.of(versioned), strict && !cluster.mayMissLoss());
             } else if (answer != null) {
                 foreseen(answer.cause());
@@ -171,12 +174,14 @@ final class SimClient {
                         lasting.options().with(RequestFields.TTL, Expiry.after(ttl)),
                         lasting.deadlineNanos(),
                         false);
+        KnownEpochs epochs = new KnownEpochs(cluster);
         call(node, new CoordinatorMessages.Write(request), answer -> {
             if (answer == null) {
                 cluster.coverage().count("client without an answer");
             } else if (answer.succeeded()) {
                 WriteAnswer done = answer.result();
                 cluster.log(() -> name + " wrote " + done);
+                epochs.requireLearnt(node, done.evidence());
                 lastWritten = done.versioned();
                 contexts.put(key, ContextToken.of(done.versioned()).encode(key));
                 write.acknowledged(

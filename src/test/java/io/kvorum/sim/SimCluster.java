@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -73,6 +74,7 @@ final class SimCluster implements SimWire.WireSpy {
     private final Map<String, Long> calls = new HashMap<>();
     private long lastLossNanos = -1;
     private boolean isCalm;
+    private Tuning tuning = Tuning.NONE;
     /** Null when nobody reads it. */
     private final Consumer<String> log;
 
@@ -125,6 +127,15 @@ final class SimCluster implements SimWire.WireSpy {
 
     SimSettings settings() {
         return settings;
+    }
+
+    Tuning tuning() {
+        return tuning;
+    }
+
+    /** Holds for each node from its next start on. */
+    void tune(Tuning other) {
+        tuning = other;
     }
 
     SimTime time() {
@@ -372,7 +383,7 @@ final class SimCluster implements SimWire.WireSpy {
 
     void log(Supplier<String> line) {
         if (log != null) {
-            log.accept("%10.4f  %s".formatted(time.nowNanos() / 1e9, line.get()));
+            log.accept(String.format(Locale.ROOT, "%10.4f  %s", time.nowNanos() / 1e9, line.get()));
         }
     }
 

@@ -113,6 +113,11 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void deferred(Kind kind) {
+        coverage.count(kind == Kind.WRITE ? "copy deferred" : "fetch deferred");
+    }
+
+    @Override
     public void hedged(String late) {
         saw("hedged");
     }

@@ -19,10 +19,12 @@ import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** A machine with a disk and a clock, on which a node lives one life after the other. */
 final class SimNode {
@@ -153,7 +155,21 @@ final class SimNode {
         // Half of all lives are without a loop that can.
         disk.overwriteOn(random.nextBoolean() ? loop.kernel() : null);
         disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);
-        process = new SimProcess(build.configured(config), loop, bus, wire, clock, random::nextLong, disk, listener);
+        Tuning tuning = cluster.tuning();
+        List<SimFront> fronts = IntStream.rangeClosed(1, tuning.frontLoops())
+                .mapToObj(number -> new SimFront(id, number, cluster, life, bus, random))
+                .toList();
+        process = new SimProcess(
+                build.configured(config),
+                loop,
+                bus,
+                fronts,
+                tuning.busy(),
+                wire,
+                clock,
+                random::nextLong,
+                disk,
+                listener);
         cluster.trace("start", id);
         process.start(storageSettings(salvageNext), cluster.settings().snapshotMillis())
                 .onComplete(up -> started(), failure -> startFailed(life, failure));
@@ -186,7 +202,7 @@ final class SimNode {
                 usual.maxSiblings(),
                 usual.maxSkewMillis(),
                 usual.diskReserveBytes(),
-                usual.memory(),
+                cluster.tuning().memory(),
                 salvage);
     }
 

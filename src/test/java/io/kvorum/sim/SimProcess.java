@@ -27,12 +27,14 @@ import io.kvorum.peer.Wire;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Entropy;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.moves.MoveStatus;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -44,6 +46,7 @@ final class SimProcess {
     private final String address;
     private final SimLoop loop;
     private final SimBus bus;
+    private final List<SimFront> fronts;
     private final Clock clock;
     private final Disk disk;
     private final SimListener listener;
@@ -63,6 +66,8 @@ final class SimProcess {
             KvorumConfig config,
             SimLoop loop,
             SimBus bus,
+            List<SimFront> fronts,
+            BusyThresholds busy,
             Wire wire,
             Clock clock,
             Entropy entropy,
@@ -72,6 +77,7 @@ final class SimProcess {
         this.address = config.http().advertisedAddress(config.http().port());
         this.loop = loop;
         this.bus = bus;
+        this.fronts = fronts;
         this.clock = clock;
         this.disk = disk;
         this.listener = listener;
@@ -81,10 +87,11 @@ final class SimProcess {
                 loop,
                 new ClusterClock(clock, config.clock().maxSkewMs()),
                 entropy,
-                () -> Long.MAX_VALUE);
+                () -> Long.MAX_VALUE,
+                busy);
         this.view = new NodeView(config.node().id());
         this.calls = new InternalCalls(
-                ports.bus(),
+                busOfAnyServer(),
                 config,
                 clock,
                 view.readGate(),
@@ -93,6 +100,14 @@ final class SimProcess {
                 view::lives,
                 view::levels,
                 () -> status);
+    }
+
+    /** Where there are front loops, they have the HTTP servers. */
+    private NodeBus busOfAnyServer() {
+        return fronts.isEmpty()
+                ? ports.bus()
+                : fronts.get(Math.floorMod(ports.entropy().nextLong(), fronts.size()))
+                        .bus();
     }
 
     /** Starts from the ground up, as {@link io.kvorum.node.Node} does. */
@@ -123,6 +138,7 @@ final class SimProcess {
                 },
                 known -> {
                     stored = known;
+                    fronts.forEach(front -> front.start(config));
                     discovery = Discovery.of(config, stored, address, view, ports);
                     ports.bus()
                             .serve(
@@ -165,6 +181,7 @@ final class SimProcess {
             coordinator = new CoordinatorService(
                     config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
             coordinator.matters().on(StatusMessages.GetStatus.class, get -> status());
+            fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
             return coordinator.start();
         });
     }
@@ -229,6 +246,10 @@ final class SimProcess {
                 .move();
     }
 
+    List<SimFront> fronts() {
+        return fronts;
+    }
+
     ClusterClock clock() {
         return ports.clock();
     }
@@ -245,7 +266,7 @@ final class SimProcess {
 
     /** Asks the coordinator, as a client's request over HTTP does. */
     <A> Future<A> request(Question<A> question, long timeoutMillis) {
-        return ports.bus().ask(question, timeoutMillis + REQUEST_GRACE_MILLIS);
+        return busOfAnyServer().ask(question, timeoutMillis + REQUEST_GRACE_MILLIS);
     }
 
     /**

@@ -10,11 +10,12 @@ public final class SimulatedSeeds {
     /**
      * Runs one seed.
      *
+     * @param tuned whether the seed draws its {@link Tuning}
      * @return the name of the promise that was broken and what was found; empty when all were kept
      */
-    public static String[] broken(long seed) {
+    public static String[] broken(long seed, boolean tuned) {
         try {
-            Simulation.run(seed);
+            Simulation.run(seed, tuned ? Tuning.draw(seed) : Tuning.NONE, null);
             return new String[0];
         } catch (Violation violation) {
             return named(violation);

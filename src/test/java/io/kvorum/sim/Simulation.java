@@ -93,23 +93,28 @@ final class Simulation {
     }
 
     /**
-     * Runs a seed.
+     * Runs a seed without tuning.
      *
      * @throws Violation when a promise was broken
      */
     static Report run(long seed) {
-        return run(seed, faults(seed), null);
+        return run(seed, Tuning.NONE, null);
+    }
+
+    /** Runs a seed with the faults that it draws. */
+    static Report run(long seed, Tuning tuning, Consumer<String> log) {
+        return run(seed, tuning, faults(seed), log);
     }
 
     /** Runs a seed with other faults than it draws; the log, if any, gets a line for whatever a reader may want. */
-    static Report run(long seed, List<Fault> faults, Consumer<String> log) {
-        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run();
+    static Report run(long seed, Tuning tuning, List<Fault> faults, Consumer<String> log) {
+        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
     }
 
-    /** The same in a cluster whose nodes are never exchanged. */
+    /** The same in a cluster whose nodes are never exchanged, without tuning. */
     static Report runWithoutUpgrade(long seed, List<Fault> faults) {
         SimSettings settings = settings(seed);
-        return new Simulation(seed, settings, faults, Upgrade.none(settings), null).run();
+        return new Simulation(seed, settings, faults, Upgrade.none(settings), null).run(Tuning.NONE);
     }
 
     private static Upgrade upgrade(long seed, SimSettings settings) {
@@ -117,39 +122,39 @@ final class Simulation {
     }
 
     /** Runs a seed in a cluster that removes old tombstones, without the faults that bring back what they superseded. */
-    static Report runPurging(long seed, Consumer<String> log) {
+    static Report runPurging(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed).purging();
         List<Fault> faults = faults(seed, settings).stream()
                 .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
                 .toList();
-        return new Simulation(seed, settings, faults, upgrade(seed, settings), log).run();
+        return new Simulation(seed, settings, faults, upgrade(seed, settings), log).run(tuning);
     }
 
     /** Runs a seed in a cluster whose keys are listed all the time. Nodes are exchanged in one of four. */
-    static Report runListing(long seed, Consumer<String> log) {
+    static Report runListing(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed);
         Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
         Simulation simulation = new Simulation(seed, settings, faults(seed, settings), upgrade, log);
         simulation.lister = new SimLister(simulation.cluster, new Random(seed + 5));
         simulation.directoryLister = new SimDirectoryLister(simulation.cluster, new Random(seed + 6));
-        return simulation.run();
+        return simulation.run(tuning);
     }
 
     /**
      * Runs a seed in a cluster whose clients write values that end, beside others that last; tombstones go there too. Nodes are exchanged in
      * one of four: none takes such a write before all are of today's build.
      */
-    static Report runEnding(long seed, Consumer<String> log) {
+    static Report runEnding(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed).purging().ending();
         List<Fault> faults = faults(seed, settings).stream()
                 .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
                 .toList();
         Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
-        return new Simulation(seed, settings, faults, upgrade, log).run();
+        return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
     }
 
     /** Runs a seed with clients that write conditionally. One cluster of four removes tombstones, one of ten is upgraded meanwhile. */
-    static Report runConditional(long seed, Consumer<String> log) {
+    static Report runConditional(long seed, Tuning tuning, Consumer<String> log) {
         boolean purges = seed % 4 == 0;
         SimSettings settings =
                 purges ? settings(seed).conditional().purging() : settings(seed).conditional();
@@ -158,11 +163,11 @@ final class Simulation {
         Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.done(settings);
         Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
         simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
-        return simulation.run();
+        return simulation.run(tuning);
     }
 
     /** Runs a seed in which clocks are hours off. Values end in odd seeds, and clients write conditionally in even ones. */
-    static Report runWrongClocks(long seed, Consumer<String> log) {
+    static Report runWrongClocks(long seed, Tuning tuning, Consumer<String> log) {
         boolean rounds = seed % 2 == 0;
         SimSettings settings =
                 rounds ? settings(seed).conditional() : settings(seed).purging().ending();
@@ -171,17 +176,17 @@ final class Simulation {
         if (rounds) {
             simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
         }
-        return simulation.run();
+        return simulation.run(tuning);
     }
 
     /** Runs a seed in a cluster whose keys are followed. It ends without the reads that would make the replicas alike. */
-    static Report runWatching(long seed, Consumer<String> log) {
+    static Report runWatching(long seed, Tuning tuning, Consumer<String> log) {
         WatchPlan plan = WatchPlan.draw(seed);
         Simulation simulation =
                 new Simulation(seed, plan.settings(), plan.config(), plan.faults(), plan.upgrade(), log);
         simulation.cluster.log(plan::toString);
         simulation.watching = new WatchLoad(simulation.cluster, plan, new Random(seed * Upgrade.SPREAD + 5));
-        simulation.comeUp();
+        simulation.comeUp(tuning.withAmpleMemory());
         simulation.work();
         simulation.heal();
         simulation.watching.judgeEnd(simulation.anyMember());
@@ -189,14 +194,14 @@ final class Simulation {
     }
 
     /** Runs a seed in which an operator changes the layout while clients of all kinds work. */
-    static Report runMoving(long seed, Consumer<String> log) {
+    static Report runMoving(long seed, Tuning tuning, Consumer<String> log) {
         MoveScenario scenario = MoveScenario.draw(seed);
         Upgrade upgrade = Upgrade.done(scenario.settings());
         SimCluster cluster = new SimCluster(scenario.settings(), new JsonObject(), upgrade.atFirst(), true, seed, log);
         Simulation simulation = new Simulation(seed, cluster, List.of(), upgrade);
         MoveRun moves = new MoveRun(cluster, scenario, new Random(seed * Upgrade.SPREAD + 5));
         simulation.conditional = moves.load().registers();
-        simulation.comeUp();
+        simulation.comeUp(tuning.withAmpleMemory());
         moves.play();
         simulation.heal(scenario.isCalm() ? 0 : 2 * SECOND);
         if (moves.load().watches() != null) {
@@ -216,8 +221,8 @@ final class Simulation {
         return simulation.report();
     }
 
-    private Report run() {
-        comeUp();
+    private Report run(Tuning tuning) {
+        comeUp(conditional == null ? tuning : tuning.withAmpleMemory());
         work();
         heal();
         judgeRegisters(true);
@@ -253,8 +258,9 @@ final class Simulation {
                 cluster.coverage());
     }
 
-    private void comeUp() {
-        cluster.log(() -> settings + ", " + upgrade);
+    private void comeUp(Tuning tuning) {
+        cluster.tune(tuning);
+        cluster.log(() -> settings + ", " + upgrade + ", " + tuning);
         cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
         boolean up = cluster.time().runUntil(() -> settledNodes() == settings.nodes(), STARTS_WITHIN);
         if (!up) {

@@ -3,7 +3,6 @@ package io.kvorum.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Coverage;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,17 +14,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Simulated clusters of whole nodes, seed by seed. {@code -Dsim.seeds=N -Dsim.from=S} runs others, {@code
- * -Dsim.minutes=M} as many as fit into that time, from a fresh one on; {@code -Dsim.log=true} with one seed prints all that
- * happened.
- */
+/** Simulated clusters of whole nodes, seed by seed. {@link SeedTest} has the properties of {@code sim}. */
 class SimulationTest {
-    private static final long DEFAULT_SEEDS = 10;
+    private static final SeedTest SEEDS = new SeedTest("sim", SimulationTest.class, 26, Simulation::run);
+
     /** With fewer seeds, that something rare never happened says nothing. */
     private static final long ENOUGH_SEEDS = 300;
 
-    private static final int MOST_FAILURES = 5;
+    /** Paths that only a {@link Tuning} leads to. */
+    private static final String[] TUNED_PATHS = {
+        "client heard memory_full",
+        "copy deferred",
+        "fetch deferred",
+        "front loop sent AddHint",
+        "front loop sent AwaitLearnt",
+        "front loop sent Observe",
+        "front loop took a request",
+        "full memory judged",
+        "records off the heap"
+    };
 
     /** Paths that a run must have taken to be worth anything. */
     private static final List<String> RARE_PATHS = List.of(
@@ -69,27 +76,13 @@ class SimulationTest {
 
     @Test
     void simulated_clusters_keep_every_promise() {
-        Long minutes = Long.getLong("sim.minutes");
-        long seeds = Long.getLong("sim.seeds", minutes == null ? DEFAULT_SEEDS : Integer.MAX_VALUE);
-        long from = Long.getLong("sim.from", minutes == null ? 1 : SeedRun.fresh());
-        if (seeds == 1 && Boolean.getBoolean("sim.log")) {
-            System.out.println(Simulation.run(from, Simulation.faults(from), System.out::println));
-            return;
-        }
+        SEEDS.run(SimulationTest::requireEnough, SimulationTest::shrink);
+    }
 
-        SeedRun run = SeedRun.of(
-                Simulation::run,
-                from,
-                seeds,
-                minutes == null ? SeedRun.UNLIMITED : Duration.ofMinutes(minutes),
-                MOST_FAILURES,
-                Runtime.getRuntime().availableProcessors());
-
-        System.out.println(run);
-        run.failures().forEach(SimulationTest::explain);
-        assertThat(run.failures()).as("seeds that broke a promise").isEmpty();
+    private static void requireEnough(SeedRun run) {
         if (run.seeds() >= ENOUGH_SEEDS) {
             run.coverage().requireAll(mustHappen());
+            run.coverage().requireAll(TUNED_PATHS);
         }
     }
 
@@ -101,13 +94,12 @@ class SimulationTest {
         return Stream.concat(faults, RARE_PATHS.stream()).toArray(String[]::new);
     }
 
-    private static void explain(SeedRun.Failure failure) {
+    private static void shrink(SeedRun.Failure failure) {
         List<Fault> faults = Simulation.faults(failure.seed());
-        List<Fault> needed =
-                Shrinker.shrink(failure.seed(), faults, failure.violation().promise());
-        System.out.println("Seed " + failure.seed() + ": " + failure.violation().getMessage()
-                + "\nReplay: mvn test -Dtest=SimulationTest -Dsim.seeds=1 -Dsim.from=" + failure.seed()
-                + " -Dsim.log=true\n" + Simulation.settings(failure.seed()) + "\nThe " + needed.size() + " of its "
+        Tuning tuning = SEEDS.tuning(failure.seed());
+        List<Fault> needed = Shrinker.shrink(
+                failure.seed(), tuning, faults, failure.violation().promise());
+        System.out.println(Simulation.settings(failure.seed()) + ", " + tuning + "\nThe " + needed.size() + " of its "
                 + faults.size() + " faults that are needed:");
         needed.forEach(fault -> System.out.println("  " + fault));
     }
@@ -184,18 +176,19 @@ class SimulationTest {
     }
 
     static LongStream repeatedSeeds() {
-        return LongStream.of(1, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
+        return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
     }
 
     @ParameterizedTest
     @MethodSource("repeatedSeeds")
     void same_seed_gives_the_same_run(long seed) {
-        Simulation.Report first = Simulation.run(seed);
-        Simulation.Report second = Simulation.run(seed);
+        Simulation.Report first = Simulation.run(seed, Tuning.draw(seed), null);
+        Simulation.Report second = Simulation.run(seed, Tuning.draw(seed), null);
 
         assertThat(second.traceHash()).isEqualTo(first.traceHash());
         assertThat(second.counts()).isEqualTo(first.counts());
         assertThat(second.events()).isEqualTo(first.events());
-        assertThat(Simulation.run(seed + 1_000).traceHash()).isNotEqualTo(first.traceHash());
+        assertThat(Simulation.run(seed + 1_000, Tuning.draw(seed), null).traceHash())
+                .isNotEqualTo(first.traceHash());
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class WatchSimulationTest {
     @Test
     void events_never_go_back_synced_is_true_and_mirrors_become_equal() {
-        new SeedTest("watch", WatchSimulationTest.class, 3, Simulation::runWatching)
+        new SeedTest("watch", WatchSimulationTest.class, 6, Simulation::runWatching)
                 .run(
                         "follower heard put",
                         "follower heard delete",
@@ -21,7 +21,7 @@ class WatchSimulationTest {
 
     @Test
     void same_seed_gives_the_same_run() {
-        assertThat(Simulation.runWatching(6, null).traceHash())
-                .isEqualTo(Simulation.runWatching(6, null).traceHash());
+        assertThat(Simulation.runWatching(6, Tuning.draw(6), null).traceHash())
+                .isEqualTo(Simulation.runWatching(6, Tuning.draw(6), null).traceHash());
     }
 }

@@ -7,8 +7,9 @@ package io.kvorum.storage.table;
  * @param queueBytes what waits for the disk may take so much in any case, and more while records leave some of theirs
  * @param regionBytes regions that the heap gives to large objects as a whole, as G1 does; 0 when it gives them what they need
  * @param offHeapBytes what small records may take outside the heap, once they have filled their share of it
+ * @param slabBytes of a slab of small records, where the regions do not decide that; the simulation has few records, and lowers it
  */
-public record MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes) {
+public record MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes, int slabBytes) {
     private static final long ARRAY_HEADER = 16;
 
     public MemorySettings {
@@ -18,6 +19,11 @@ public record MemorySettings(long recordBytes, long queueBytes, int regionBytes,
         if (queueBytes < 0 || regionBytes < 0 || offHeapBytes < 0) {
             throw new IllegalArgumentException("queueBytes, regionBytes and offHeapBytes are not negative");
         }
+    }
+
+    /** With slabs of the usual size. */
+    public MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes) {
+        this(recordBytes, queueBytes, regionBytes, offHeapBytes, Slabs.USUAL);
     }
 
     /** For a store that keeps all its records on the heap. */

@@ -34,14 +34,14 @@ final class Slabs {
     private static final int PLACE_BITS = 20;
 
     private static final int MOST_SLABS = 1 << (LOCATION_BITS - PLACE_BITS);
-    private static final int USUAL = 1 << 20;
+    static final int USUAL = 1 << 20;
     private static final int LONGEST = GRAIN << PLACE_BITS;
     /** More than the header of an array. */
     private static final int HEADER = 64;
 
     private static final int SHORTEST = 4 * 1024;
-    /** So much may be gaps in any case: a small store is not worth the work. */
-    private static final int GAPS = 2 * USUAL;
+    /** So many slabs may be gaps in any case: a small store is not worth the work. */
+    private static final long SLABS_OF_GAPS = 2;
 
     private final MemorySettings memory;
     private final int fullLength;
@@ -81,7 +81,7 @@ final class Slabs {
     /** An array that fills a region of G1 stays where it is; others are copied twice before they may. */
     static int fullLength(MemorySettings memory) {
         int region = memory.regionBytes();
-        return (region >= USUAL && region <= LONGEST ? region : USUAL) - HEADER;
+        return (region >= USUAL && region <= LONGEST ? region : memory.slabBytes()) - HEADER;
     }
 
     /** Takes a copy of a record; returns its location. */
@@ -213,7 +213,7 @@ final class Slabs {
     long nextToMove() {
         if (victim == 0) {
             long gaps = usedInAll - liveInAll;
-            victim = gaps > GAPS + usedInAll / memory.gapPart() ? emptiest() : 0;
+            victim = gaps > SLABS_OF_GAPS * memory.slabBytes() + usedInAll / memory.gapPart() ? emptiest() : 0;
             victimAt = 0;
             if (victim == 0) {
                 return 0;

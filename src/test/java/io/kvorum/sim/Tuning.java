@@ -1,0 +1,63 @@
+package io.kvorum.sim;
+
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.storage.table.MemorySettings;
+import java.util.Random;
+
+/**
+ * What load and hardware decide in production, scaled down to the few clients and keys of a simulation. Drawn from a random source of
+ * its own: under {@link #NONE} a seed gives the same run whatever is drawn here, so seeds that are pinned to a bug run that way.
+ *
+ * @param frontLoops of each node; 0 when the home loop does everything
+ * @param memory of each node until the faults end
+ */
+record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory) {
+    static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
+
+    /** An idle node with one loop and ample memory. */
+    static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY);
+
+    /** Values must outweigh their clocks, which may grow in a full memory too. */
+    private static final String PADDING = ".".repeat(400);
+
+    /** Each holds about four padded records. */
+    private static final int SLAB_BYTES = 2_048;
+
+    private static final int QUEUE_BYTES = 12_000;
+
+    /** Half of all clusters are busy, half have front loops, and a third have a small memory. */
+    static Tuning draw(long seed) {
+        Random random = new Random(~seed * Upgrade.SPREAD);
+        BusyThresholds busy = random.nextBoolean()
+                ? new BusyThresholds(random.nextInt(4) == 0 ? 2 : 1, 1 + random.nextInt(2))
+                : BusyThresholds.DEFAULT;
+        int frontLoops = random.nextBoolean() ? 2 + random.nextInt(2) : 0;
+        MemorySettings memory =
+                switch (random.nextInt(12)) {
+                    case 0 -> small(4_000, 0);
+                    case 1 -> small(8_000, 0);
+                    case 2 -> small(4_000, 2);
+                    case 3 -> small(4_000, 64);
+                    default -> AMPLE_MEMORY;
+                };
+        return new Tuning(busy, frontLoops, memory);
+    }
+
+    private static MemorySettings small(long heapBytes, long slabsOffHeap) {
+        return new MemorySettings(heapBytes, QUEUE_BYTES, 0, slabsOffHeap * SLAB_BYTES, SLAB_BYTES);
+    }
+
+    /** For a run whose judges need most writes of new keys to succeed. */
+    Tuning withAmpleMemory() {
+        return new Tuning(busy, frontLoops, AMPLE_MEMORY);
+    }
+
+    boolean hasSmallMemory() {
+        return !memory.equals(AMPLE_MEMORY);
+    }
+
+    /** What clients append to their values. */
+    String padding() {
+        return hasSmallMemory() ? PADDING : "";
+    }
+}
