@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.testing.Seeds;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class KeySpellingTest {
 
     @Test
     void every_key_is_one_harmless_word_and_comes_back() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             String key = random.ints(random.nextInt(1, 6), 0, random.nextInt(1, 5) == 1 ? 0x11_0000 : 0x100)

@@ -1,13 +1,13 @@
 package io.kvorum.fuzz;
 
 import com.sun.management.ThreadMXBean;
+import io.kvorum.testing.Seeds;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -52,9 +52,9 @@ final class Fuzz<I, O> {
         this.seed = seed;
     }
 
-    /** The run's seed: the one given, else a fresh one. Corpora are made from it too. */
+    /** The run's seed. Corpora are made from it too. */
     static long seed() {
-        return Long.getLong("fuzz.seed", ThreadLocalRandom.current().nextLong(1L << 48));
+        return Seeds.of("fuzz.seed");
     }
 
     /** Runs as many inputs as the command line says; fails at the first that the parser handles wrongly. */

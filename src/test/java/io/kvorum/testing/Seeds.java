@@ -5,20 +5,24 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
 /**
- * The seed of a randomised test: fresh on every run, printed, and taken back by {@code -Dkvorum.seed=<n>} to see the
- * same run again.
+ * The seed of a randomised test. It is the same in every run, unless {@code -Dkvorum.seed} names another one or says {@code fresh}, as
+ * the profile {@code proof} does.
  */
 public final class Seeds {
     private static final String PROPERTY = "kvorum.seed";
+    private static final String FIXED = "1";
 
     private Seeds() {}
 
-    /** The seed given on the command line, else a fresh one; printed either way. */
+    /** The seed that a system property asks for. */
+    public static long of(String property) {
+        String given = System.getProperty(property, FIXED);
+        return given.equals("fresh") ? ThreadLocalRandom.current().nextLong(1L << 48) : Long.parseLong(given);
+    }
+
+    /** The seed of this run, which is also printed. */
     public static long seed() {
-        String given = System.getProperty(PROPERTY);
-        long seed = given != null
-                ? Long.parseLong(given)
-                : ThreadLocalRandom.current().nextLong(1L << 48);
+        long seed = of(PROPERTY);
         System.out.println("seed " + seed + " (replay with -D" + PROPERTY + "=" + seed + ")");
         return seed;
     }
