@@ -1,5 +1,7 @@
 package io.kvorum.fuzz;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kvorum.json.Checksum;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -76,10 +78,11 @@ record LineFile(List<byte[]> lines, List<byte[]> records, byte[] bytes) {
     }
 
     Damaged damaged(Dice dice, Draft draft, JsonChanges json, Sealing sealing) {
-        return switch (dice.below(16)) {
+        return switch (dice.below(17)) {
             case 0 -> new Damaged(bytes, this, Done.NOTHING, lines.size());
             case 1, 2, 3, 4, 5 -> overwritten(dice);
             case 6, 7, 8, 9, 10 -> sealed(dice, draft, json, sealing);
+            case 11 -> ofAnotherOwner(dice);
             default -> changed(dice, draft);
         };
     }
@@ -106,6 +109,16 @@ record LineFile(List<byte[]> lines, List<byte[]> records, byte[] bytes) {
         byte[] other = Checksum.seal(draft.bytes, draft.length);
         all.set(line, other);
         return new Damaged(join(isRecord(other) ? sealing.seal(all) : all), this, Done.SEALED, line);
+    }
+
+    /** Readers refuse a file only for its header, and random changes leave a well-formed header too rarely. */
+    private Damaged ofAnotherOwner(Dice dice) {
+        byte[] header = new String(lines.get(0), UTF_8)
+                .replace(dice.oneIn(2) ? "node1" : "kvorum", "another")
+                .getBytes(UTF_8);
+        List<byte[]> all = new ArrayList<>(lines);
+        all.set(0, Checksum.seal(header, header.length - Checksum.SUFFIX_LENGTH));
+        return new Damaged(join(all), this, Done.SEALED, 0);
     }
 
     private Damaged changed(Dice dice, Draft draft) {
