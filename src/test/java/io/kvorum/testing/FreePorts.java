@@ -3,50 +3,65 @@ package io.kvorum.testing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.security.SecureRandom;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Ports that were free a moment ago, for nodes that must know each other's before they start. They lie below the range from
- * which the system takes the ports of outgoing connections, so no connection snatches one away meanwhile.
+ * Free ports, for nodes that must know each other's before they start. They lie below the range from which the system takes the ports of
+ * outgoing connections, so no connection snatches one away meanwhile. Nor does another test process: each has a block of its own.
  */
 public final class FreePorts {
     private static final int FIRST = 10_000;
     private static final int END = 32_000;
-    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int BLOCK = 250;
+
+    /** Listens on the port below the block until the process ends, which tells other processes that the block is taken. */
+    private static final ServerSocket CLAIM = claimBlock();
+
+    private static int next;
 
     private FreePorts() {}
 
     /** So many, each another. */
     public static List<Integer> some(int count) {
-        Set<Integer> found = new LinkedHashSet<>();
-        while (found.size() < count) {
-            int candidate = FIRST + RANDOM.nextInt(END - FIRST);
-            if (isFree(candidate)) {
-                found.add(candidate);
-            }
-        }
-        return List.copyOf(found);
+        return Stream.generate(() -> row(1)).limit(count).toList();
     }
 
     /** The first of so many in a row. */
-    public static int row(int count) {
-        while (true) {
-            int first = some(1).get(0);
+    public static synchronized int row(int count) {
+        for (int tried = 0; tried < BLOCK; tried++) {
+            int offset = next + count > BLOCK ? 0 : next;
+            next = offset + count;
+            int first = CLAIM.getLocalPort() + 1 + offset;
             if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
                 return first;
             }
         }
+        throw new IllegalStateException("The " + BLOCK + " ports above " + CLAIM.getLocalPort() + " are taken");
+    }
+
+    private static ServerSocket claimBlock() {
+        IOException refusal = null;
+        for (int port = FIRST; port + BLOCK < END; port += BLOCK + 1) {
+            try {
+                return listen(port);
+            } catch (IOException taken) {
+                refusal = taken;
+            }
+        }
+        throw new IllegalStateException("No block of ports is free from " + FIRST + " to " + END, refusal);
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket socket = listen(port)) {
             return socket.isBound();
         } catch (IOException taken) {
             return false;
         }
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }
