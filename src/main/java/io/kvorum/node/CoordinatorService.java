@@ -39,8 +39,6 @@ import java.util.function.LongSupplier;
 
 /** Connects the subsystems of {@code replication} with the coordinator, and answers {@link CoordinatorMessages}. Used on one loop. */
 public final class CoordinatorService {
-    private static final long TICK_MILLIS = 500;
-
     private final NodeView view;
     private final Scheduler scheduler;
     private final OwnStorage storage;
@@ -178,18 +176,18 @@ public final class CoordinatorService {
     }
 
     /** Completes when the node takes clients' requests; fails when the member that it joins through refuses it. */
-    public Future<Void> start() {
+    public Future<Void> start(NodeTimers timers) {
         Membership membership = members().membership();
         subsystems.forEach(subsystem -> subsystem.start(membership.topology(), membership.ring()));
         view.show(membership.topology(), membership.layout());
-        tickLater();
+        tickLater(timers.tickMillis());
         return cluster.finishStart();
     }
 
-    private void tickLater() {
-        nextTick = scheduler.after(TICK_MILLIS, () -> {
+    private void tickLater(long millis) {
+        nextTick = scheduler.after(millis, () -> {
             subsystems.forEach(Subsystem::tick);
-            tickLater();
+            tickLater(millis);
         });
     }
 

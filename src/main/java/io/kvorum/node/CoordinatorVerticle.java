@@ -158,7 +158,7 @@ final class CoordinatorVerticle extends VerticleBase {
                         shared.clusterClock(),
                         registry)
                 .addTo(begun.matters());
-        return begun.start();
+        return begun.start(shared.timers());
     }
 
     private int ofFronts(ToIntFunction<FrontService> count) {

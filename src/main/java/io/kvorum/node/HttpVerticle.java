@@ -30,11 +30,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Owns the HTTP server of one loop, if the node is to have any. */
 final class HttpVerticle extends VerticleBase {
-    private static final long FAREWELL_MILLIS = 250;
-
     private final int loop;
     private final Future<SocketAddress> address;
     private final KvorumConfig config;
+    private final NodeTimers timers;
     private final Clock clock;
     private final PrometheusMeterRegistry registry;
     private final NodeState state;
@@ -57,6 +56,7 @@ final class HttpVerticle extends VerticleBase {
             int loop,
             Future<SocketAddress> address,
             KvorumConfig config,
+            NodeTimers timers,
             Clock clock,
             PrometheusMeterRegistry registry,
             NodeState state,
@@ -68,6 +68,7 @@ final class HttpVerticle extends VerticleBase {
         this.loop = loop;
         this.address = address;
         this.config = config;
+        this.timers = timers;
         this.clock = clock;
         this.registry = registry;
         this.state = state;
@@ -158,7 +159,8 @@ final class HttpVerticle extends VerticleBase {
         if (server == null) {
             return Future.succeededFuture();
         }
-        Future<?> told = api.isBusy() ? vertx.timer(FAREWELL_MILLIS, TimeUnit.MILLISECONDS) : Future.succeededFuture();
+        Future<?> told =
+                api.isBusy() ? vertx.timer(timers.farewellMillis(), TimeUnit.MILLISECONDS) : Future.succeededFuture();
         return Future.join(told, api.endFollowers())
                 .compose(now -> server.shutdown(config.quorum().maxTimeoutMs(), TimeUnit.MILLISECONDS));
     }

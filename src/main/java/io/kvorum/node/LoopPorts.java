@@ -40,6 +40,7 @@ final class LoopPorts implements AutoCloseable {
      */
     record Shared(
             KvorumConfig config,
+            NodeTimers timers,
             Clock clock,
             ClusterClock clusterClock,
             Entropy entropy,

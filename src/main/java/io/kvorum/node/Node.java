@@ -60,6 +60,7 @@ public final class Node {
 
     private final Vertx vertx;
     private final KvorumConfig config;
+    private final NodeTimers timers;
     private final boolean salvage;
     private final EventLoops loops;
     private final Clock clock = new SystemClock();
@@ -94,10 +95,11 @@ public final class Node {
     private long filesTimer = -1;
     private Future<Void> stopped;
 
-    private Node(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops) {
+    private Node(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops, NodeTimers timers) {
         this.loops = new EventLoops(vertx, eventLoops);
         this.vertx = vertx;
         this.config = config;
+        this.timers = timers;
         this.salvage = salvage;
         this.view = new NodeView(config.node().id());
         this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
@@ -121,7 +123,13 @@ public final class Node {
 
     /** The same on so many loops of the Vert.x, whatever the configuration says. */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops) {
-        Node node = new Node(vertx, config, salvage, eventLoops);
+        return start(vertx, config, salvage, eventLoops, NodeTimers.DEFAULT);
+    }
+
+    /** The same with other timers. */
+    public static Future<Node> start(
+            Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops, NodeTimers timers) {
+        Node node = new Node(vertx, config, salvage, eventLoops, timers);
         // Vert.x itself would end all verticles at once.
         ((VertxInternal) vertx).addCloseHook(node.whenClosing);
         // In its own context: that of the caller may be gone when the start ends.
@@ -156,6 +164,7 @@ public final class Node {
         load = new ServerLoad(config.limits(), loops.ofHttp().size(), memory::bodyBytes, registry);
         shared = new LoopPorts.Shared(
                 config,
+                timers,
                 clock,
                 clusterClock,
                 entropy,
@@ -199,7 +208,7 @@ public final class Node {
         Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
         return inOrder(loops.ofHttp(), loop -> {
             http = new HttpVerticle(
-                    loop, address, config, clock, registry, state, view, taken, load, access, certificates);
+                    loop, address, config, timers, clock, registry, state, view, taken, load, access, certificates);
             return deploy(http, loop, servers::add);
         });
     }

@@ -51,7 +51,9 @@ class GrowingUnderLoadTest extends CliTest {
     @BeforeEach
     void prepare() {
         // All nodes share this machine's processors, and a slow one must not count as down.
-        nodes = new TestNodes(directory.resolve("data")).with("quorum.timeoutMs=10000", "quorum.peerTimeoutMs=5000");
+        nodes = new TestNodes(directory.resolve("data"))
+                .withDefaultTimers()
+                .with("quorum.timeoutMs=10000", "quorum.peerTimeoutMs=5000");
     }
 
     @AfterEach

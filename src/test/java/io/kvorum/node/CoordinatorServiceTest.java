@@ -89,7 +89,7 @@ class CoordinatorServiceTest {
                         BusyThresholds.DEFAULT),
                 new CoordinatorService.Listeners(
                         new RecordedEvents(), new TransferMeters(new SimpleMeterRegistry(), view)));
-        assertThat(service.start().succeeded()).isTrue();
+        assertThat(service.start(NodeTimers.DEFAULT).succeeded()).isTrue();
         return service;
     }
 

@@ -18,6 +18,7 @@ import io.kvorum.http.InternalCalls;
 import io.kvorum.node.CoordinatorService;
 import io.kvorum.node.Discovery;
 import io.kvorum.node.NodeOptions;
+import io.kvorum.node.NodeTimers;
 import io.kvorum.node.NodeView;
 import io.kvorum.node.StartingFiles;
 import io.kvorum.node.StateDirectory;
@@ -182,7 +183,7 @@ final class SimProcess {
                     config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
             coordinator.matters().on(StatusMessages.GetStatus.class, get -> status());
             fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
-            return coordinator.start();
+            return coordinator.start(NodeTimers.DEFAULT);
         });
     }
 

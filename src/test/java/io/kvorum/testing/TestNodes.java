@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.await;
 
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.Node;
+import io.kvorum.node.NodeTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -17,10 +18,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Whole nodes in this JVM, each with a Vert.x of its own, speaking real HTTP on free ports. Closed in a test's end. */
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(40);
+    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50);
 
     private final Path directory;
     private final Map<String, Integer> ports = new TreeMap<>();
@@ -28,6 +32,7 @@ public final class TestNodes implements AutoCloseable {
     private final Map<String, Vertx> vertxes = new TreeMap<>();
     private List<String> shared = List.of();
     private Function<String, List<String>> own = id -> List.of();
+    private NodeTimers timers = SHORT_TIMERS;
 
     /** @param directory where all of them keep their data */
     public TestNodes(Path directory) {
@@ -46,6 +51,12 @@ public final class TestNodes implements AutoCloseable {
         return this;
     }
 
+    /** For tests that stop nodes under load, or depend in another way on the timers of production. */
+    public TestNodes withDefaultTimers() {
+        timers = NodeTimers.DEFAULT;
+        return this;
+    }
+
     /** Starts nodes {@code node1..node<count>} that know each other. */
     public void start(int count) {
         for (int i = 1; i <= count; i++) {
@@ -58,7 +69,7 @@ public final class TestNodes implements AutoCloseable {
         starting.forEach(Futures::await);
         awaitContact();
         if (count > 1 && !shared.contains("cluster.maxLevel=1")) {
-            Awaitility.await().atMost(PATIENCE).until(this::membersRest);
+            patiently().until(this::membersRest);
         }
     }
 
@@ -68,6 +79,10 @@ public final class TestNodes implements AutoCloseable {
         return first.getJsonArray("members").stream()
                         .allMatch(member -> ((JsonObject) member).containsKey("describedAt"))
                 && nodes.keySet().stream().allMatch(id -> topology(id).equals(first));
+    }
+
+    private static ConditionFactory patiently() {
+        return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(POLL);
     }
 
     private JsonObject topology(String id) {
@@ -101,8 +116,7 @@ public final class TestNodes implements AutoCloseable {
 
     /** Waits until all members that run take the node for one of them, and so does the node itself. */
     public void awaitMember(String id) {
-        Awaitility.await()
-                .atMost(PATIENCE)
+        patiently()
                 .until(() -> node(id).memberIds().contains(id)
                         && node(id).memberIds().stream()
                                 .filter(nodes::containsKey)
@@ -150,7 +164,7 @@ public final class TestNodes implements AutoCloseable {
 
     /** Nodes that were not up when another one looked are looked at again within a second; tests begin after that. */
     private void awaitContact() {
-        Awaitility.await().atMost(PATIENCE).until(() -> nodes.keySet().stream().allMatch(this::reachesAllThatRun));
+        patiently().until(() -> nodes.keySet().stream().allMatch(this::reachesAllThatRun));
     }
 
     private boolean reachesAllThatRun(String id) {
@@ -208,14 +222,14 @@ public final class TestNodes implements AutoCloseable {
     }
 
     private Future<Node> launch(String id, KvorumConfig config, boolean salvage) {
-        Vertx vertx = Vertx.vertx(
-                new VertxOptions().setEventLoopPoolSize(config.node().eventLoops()));
+        int loops = config.node().eventLoops();
+        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
         Vertx left = vertxes.put(id, vertx);
         if (left != null) {
             // By a start that failed.
             await(left.close());
         }
-        return Node.start(vertx, config, salvage).onSuccess(node -> {
+        return Node.start(vertx, config, salvage, loops, timers).onSuccess(node -> {
             synchronized (nodes) {
                 nodes.put(id, node);
             }
