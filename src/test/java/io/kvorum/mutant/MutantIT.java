@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * Plants one bug after the other and lets the checks find it; what found which is written to {@code target/mutants.md}.
  * {@code -Dmutant=name} plants that one only, or all whose names fit that pattern. {@code -Dmutant.control=true} lets each check that noticed look at the real code
  * too. {@code -Dmutant.from=S} looks from that seed on instead of trying the seed first that is known to find it; from 1 on it
- * must be that seed that finds it.
+ * must be that seed that finds it. {@code -Dmutant.sample=N -Dmutant.changed=FILE} plants a {@link MutantSample}, with the changed
+ * files that FILE lists.
  */
 @Tag("long")
 @Tag("mutants")
@@ -90,7 +92,7 @@ class MutantIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> planted_bugs_are_caught() {
+    Stream<DynamicTest> planted_bugs_are_caught() throws IOException {
         Map<Mutant, Future<Finding>> findings = new LinkedHashMap<>();
         chosen().forEach(mutant -> findings.put(mutant, executor.submit(() -> hunt.of(mutant, seeds(mutant)))));
         return findings.entrySet().stream()
@@ -104,7 +106,14 @@ class MutantIT {
                 }));
     }
 
-    private static List<Mutant> chosen() {
+    private static List<Mutant> chosen() throws IOException {
+        Long number = Long.getLong("mutant.sample");
+        if (number != null) {
+            List<String> changed = Files.readAllLines(Path.of(System.getProperty("mutant.changed")));
+            return Mutants.ALL.stream()
+                    .filter(new MutantSample(number, Set.copyOf(changed))::contains)
+                    .toList();
+        }
         String only = System.getProperty("mutant");
         List<Mutant> chosen = Mutants.ALL.stream()
                 .filter(mutant -> only == null || mutant.name().matches(only))
