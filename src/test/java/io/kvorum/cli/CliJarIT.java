@@ -1,6 +1,5 @@
 package io.kvorum.cli;
 
-import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,6 +7,7 @@ import io.kvorum.client.FakeHttpNode;
 import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -21,29 +21,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged jar as a command: what only a process of its own can show. */
+@ExtendWith(VertxExtension.class)
 class CliJarIT {
     @TempDir
     private Path directory;
 
-    private Vertx vertx;
     private FakeHttpNode node;
 
     @BeforeEach
-    void start() {
-        vertx = Vertx.vertx();
+    void start(Vertx vertx) {
         node = FakeHttpNode.start(vertx);
-    }
-
-    @AfterEach
-    void stop() {
-        await(vertx.close());
     }
 
     private record Ended(int exit, String out, String err) {}
@@ -76,7 +72,7 @@ class CliJarIT {
                 .redirectError(err.toFile());
         builder.environment().putAll(environment);
         builder.environment().put("KVORUM_SERVER", node.endpoint());
-        Process process = builder.start();
+        Process process = Java.withoutUserOptions(builder).start();
         assertThat(process.waitFor(300, TimeUnit.SECONDS)).isTrue();
         return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
     }
@@ -99,6 +95,7 @@ class CliJarIT {
 
     /** Such a locale takes every byte for some character, so that nothing looks damaged. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "The locale is made for the C library of Linux")
     void a_latin_1_locale_damages_neither_values_nor_names_of_files() throws Exception {
         Path script = directory.resolve("prepare");
         Files.writeString(script, "printf 'from a file' > 'wörld'; localedef -i en_US -f ISO-8859-1 ./latin1");
@@ -149,6 +146,12 @@ class CliJarIT {
                 { kvorum list; echo "status $?" >&2; } | head -n 1
                 """);
         assertThat(read).isEqualTo(new Ended(0, "--key=a%20key%20of%20some%20length/0\n", "status 0\n"));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /dev/full")
+    void a_list_that_cannot_be_written_is_a_failure() throws Exception {
+        node.store("k", "v");
         assertThat(shell(Map.of(), "kvorum list > /dev/full").exit()).isEqualTo(1);
     }
 
@@ -172,7 +175,7 @@ class CliJarIT {
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(err.toFile());
         builder.environment().put("KVORUM_SERVER", node.endpoint());
-        Process process = builder.start();
+        Process process = Java.withoutUserOptions(builder).start();
         try (OutputStream in = process.getOutputStream()) {
             for (int i = 0; i < 1200; i++) {
                 String line = "{\"key\":\"k%d\",\"value\":\"%s\"}\n".formatted(i, "x".repeat(100));

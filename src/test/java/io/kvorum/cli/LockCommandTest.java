@@ -12,6 +12,7 @@ import io.kvorum.recipe.LockOptions;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.OneNode;
+import io.kvorum.testing.Program;
 import io.kvorum.version.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -161,10 +162,13 @@ class LockCommandTest extends CliTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc and setsid")
     void the_lock_is_held_for_a_background_job_but_not_for_daemons() throws Exception {
+        // Where the tests themselves run under nohup, all processes inherit its mark, and only setsid makes a daemon.
+        String nohup = Program.ignoresHangUps() ? "setsid" : "nohup";
         String script = "until_exists='until [ -e \"$0\" ]; do sleep 0.05; done';"
-                + " (setsid sh -c \"$until_exists\" \"$0.end\" & nohup sh -c \"$until_exists\" \"$0.end\" &) > /dev/null 2>&1;"
+                + " (setsid sh -c \"$until_exists\" \"$0.end\" & " + nohup
+                + " sh -c \"$until_exists\" \"$0.end\" &) > /dev/null 2>&1;"
                 + " (sh -c \"$until_exists\" \"$0.go\"; echo done > \"$0\") & exit 7";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = Console.of(InputStream.nullInputStream(), OutputStream.nullOutputStream(), err, Map.of());

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kvorum lock} as the leader of a process group, as under a terminal or a service manager. */
 @Tag("long")
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc and setsid")
 class LockSignalsTest {
     /** Notes each signal, and works until the file "stop" exists. Its own children may be ended by those signals. */
     private static final String WORKER = """

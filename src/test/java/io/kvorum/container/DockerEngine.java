@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.condition.OS;
 import org.testcontainers.DockerClientFactory;
 
 /**
@@ -36,6 +37,9 @@ final class DockerEngine {
     }
 
     private static Optional<String> missing() {
+        if (!OS.LINUX.isCurrentOs()) {
+            return Optional.of("the image is made of this machine's libraries, so it can be built only on Linux");
+        }
         if (!"true".equals(System.getenv("TESTCONTAINERS_RYUK_DISABLED"))) {
             return Optional.of("TESTCONTAINERS_RYUK_DISABLED=true is not set, and its image cannot be pulled");
         }

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Real nodes under everything that goes wrong, {@code -Dnemesis.kills=<n>} kills of them in all. Both conflict policies
  * and both repair modes get a run. With few kills each run gets half of the other faults.
  */
+@Tag("long")
 class NemesisIT {
     private static final int KILLS = Integer.getInteger("nemesis.kills", 2);
     private static final int FEW_KILLS = 10;

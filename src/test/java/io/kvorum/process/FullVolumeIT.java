@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Volumes over a network may take what they have no room for, and say so at the next fsync. */
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has strace")
 class FullVolumeIT {
     private static final int MAY_PASS = 5;
     /** Too long to be written by the event loop, which asks for no fsync of its own. */

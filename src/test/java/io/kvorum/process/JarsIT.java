@@ -110,7 +110,7 @@ class JarsIT {
                     "--addr",
                     ":0"));
             Path errors = directory.resolve("errors.log");
-            Process process = new ProcessBuilder(command)
+            Process process = Java.withoutUserOptions(new ProcessBuilder(command))
                     .directory(directory.toFile())
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(errors.toFile())

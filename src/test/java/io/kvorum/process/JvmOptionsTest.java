@@ -40,7 +40,7 @@ class JvmOptionsTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Some of the flags exist only on Linux")
     void linux_knows_every_flag() throws IOException, InterruptedException {
         assertThat(statusOfJavaWith("-XX:-IgnoreUnrecognizedVMOptions")).isZero();
     }

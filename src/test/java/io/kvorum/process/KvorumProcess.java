@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** The packaged jar, run as a user runs it. Closing it kills what still runs. */
 public final class KvorumProcess implements AutoCloseable {
@@ -47,7 +47,7 @@ public final class KvorumProcess implements AutoCloseable {
     /** The same with further environment variables. */
     public static KvorumProcess run(Path jar, Path directory, List<String> arguments, Map<String, String> variables) {
         List<String> command = new ArrayList<>();
-        if (ignoresHangUps()) {
+        if (Program.ignoresHangUps()) {
             command.addAll(List.of("env", "--default-signal=HUP"));
         }
         command.add(Java.executable());
@@ -68,17 +68,6 @@ public final class KvorumProcess implements AutoCloseable {
             return new KvorumProcess(process, output);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Whether these tests were started to outlive their terminal, as by nohup: their nodes would inherit that. */
-    private static boolean ignoresHangUps() {
-        try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
-            return status.filter(line -> line.startsWith("SigIgn:"))
-                    .map(line -> line.substring("SigIgn:".length()).strip())
-                    .anyMatch(signals -> (Long.parseUnsignedLong(signals, 16) & 1) != 0);
-        } catch (IOException notLinux) {
-            return false;
         }
     }
 

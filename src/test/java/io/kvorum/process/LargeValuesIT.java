@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Far more large values come or are asked for at once than there is memory. */
+@Tag("long")
 class LargeValuesIT {
     private static final int VALUES = 20;
     private static final int CLIENTS = 300;
@@ -35,7 +36,6 @@ class LargeValuesIT {
     private Path directory;
 
     @Test
-    @Tag("long")
     void reads_that_there_is_no_memory_for_wait_or_are_refused_and_the_node_lives_on() {
         List<LocalNode> nodes = LocalNode.three(directory);
         try {

@@ -74,7 +74,7 @@ final class MavenRun {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("JAVA_HOME", Java.home().toString());
-        Process process = builder.start();
+        Process process = Java.withoutUserOptions(builder).start();
         boolean ended = process.waitFor(MINUTES, TimeUnit.MINUTES);
         process.destroyForcibly();
         String said = Files.readString(output);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -97,6 +98,7 @@ class FileDiskTest extends DiskContract {
     }
 
     @Test
+    @Tag("long")
     void what_went_wrong_is_known_in_the_language_of_the_system_too() throws Exception {
         Process made = new ProcessBuilder(
                         "sh", "-c", "localedef -i de_DE -f UTF-8 \"$0\"/de_DE.UTF-8", temporary.toString())
@@ -165,7 +167,7 @@ class FileDiskTest extends DiskContract {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc")
     void a_file_system_that_cannot_sync_directories_is_named_as_the_cause() {
         assertThatThrownBy(() -> Directories.open(Path.of("/proc")))
                 .isInstanceOfSatisfying(

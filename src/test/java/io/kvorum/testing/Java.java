@@ -26,6 +26,12 @@ public final class Java {
         return Stream.concat(java, Stream.of(arguments)).toList();
     }
 
+    /** For a JVM whose output is compared: it would announce the options that it finds in the user's environment. */
+    public static ProcessBuilder withoutUserOptions(ProcessBuilder builder) {
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        return builder;
+    }
+
     /** The jar that applications depend on, as an absolute path. */
     public static Path libraryJar() {
         return kvorumJar().resolveSibling("kvorum-" + BuildVersion.read() + ".jar");

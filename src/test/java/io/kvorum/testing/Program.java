@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Programs of this machine that a test needs and not everybody has. */
 public final class Program {
@@ -17,6 +18,17 @@ public final class Program {
         return Pattern.compile(File.pathSeparator, Pattern.LITERAL)
                 .splitAsStream(System.getenv().getOrDefault("PATH", ""))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+    }
+
+    /** Whether these tests were started to outlive their terminal, as by nohup: their programs would inherit that. */
+    public static boolean ignoresHangUps() {
+        try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
+            return status.filter(line -> line.startsWith("SigIgn:"))
+                    .map(line -> line.substring("SigIgn:".length()).strip())
+                    .anyMatch(signals -> (Long.parseUnsignedLong(signals, 16) & 1) != 0);
+        } catch (IOException notLinux) {
+            return false;
+        }
     }
 
     /** How a program ended, and all that it printed. */
