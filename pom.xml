@@ -32,17 +32,17 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
-    <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- What JMH generates for the benchmarks is not ours to mend. -->
-    <error-prone.flags>-XepExcludedPaths:.*/generated-test-sources/.*</error-prone.flags>
-    <!-- Tests with the tag `long` belong to the profile `proof`. -->
-    <excludedGroups>long</excludedGroups>
-    <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
-    <test.forks>3</test.forks>
+    <test.jvm>-Xms512m -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.net.preferIPv4Stack=true</test.jvm>
+    <!-- Tests with these tags belong to the profile `proof`. -->
+    <excludedGroups>long,released</excludedGroups>
+    <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so four keep two cores busy. -->
+    <test.forks>4</test.forks>
     <!-- The short tests of real processes mostly wait, so two run side by side. The long ones need the processors. -->
     <it.forks>2</it.forks>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <!-- The profiles `lint`, `release` and `without-tests` make the Javadoc. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <vertx.version>5.2.3</vertx.version>
     <!-- With 4.2.21 a JVM that closes event loops of io_uring aborts: "unaligned tcache chunk detected". -->
@@ -94,18 +94,9 @@
             <parameters>true</parameters>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
-              <arg>-Werror</arg>
+              <!-- Error Prone needs this policy, and the classes must have the same bytes without it. -->
               <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${error-prone.flags}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -124,6 +115,7 @@
           <version>3.5.6</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
+            <forkCount>${it.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -402,20 +394,65 @@
             <importOrder/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Whoever skips the tests wants the jars, and Error Prone takes twice as long as the compiler. -->
+    <!-- Format, Error Prone, warnings as errors and Javadoc: `mvn clean verify -Plint -DskipTests`. They take longer than the compiler. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Werror</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <!-- What JMH generates for the benchmarks is not ours to mend. -->
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.*</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <!-- Whoever installs without the tests wants the libraries, with their Javadoc. -->
     <profile>
       <id>without-tests</id>
       <activation>
@@ -425,7 +462,7 @@
         </property>
       </activation>
       <properties>
-        <error-prone.flags>-XepDisableAllChecks</error-prone.flags>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
     </profile>
     <!-- The long proofs: `mvn verify -Pproof`. What they may take is mostly said in time, see src/docs/testing.md. -->
@@ -436,10 +473,7 @@
         <!-- For minutes of the same work it pays to compile it well. -->
         <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true</proof.jvm>
         <it.forks>1</it.forks>
-        <it.test>MutantIT,NemesisIT,RollingRestartIT,NodeFailureIT,ConvergenceIT,MixedClusterIT,RollingUpgradeIT,LinearizableIT,KillIT,LocalClusterIT,JarsIT#no_java*,CliJarIT#keys_with_any*,ChangeOverIT,SecuredClusterIT,LargeValuesIT,MoveMemoryIT,ChartIT,ApplicationIT#*released_build*</it.test>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -450,6 +484,7 @@
               <configuration>
                 <argLine>${proof.jvm}</argLine>
                 <systemPropertyVariables>
+                  <kvorum.seed>fresh</kvorum.seed>
                   <sim.minutes>5</sim.minutes>
                   <purge.minutes>1</purge.minutes>
                   <expiry.minutes>1</expiry.minutes>
@@ -458,6 +493,7 @@
                   <watch.minutes>1</watch.minutes>
                   <move.minutes>2</move.minutes>
                   <conditional.minutes>3</conditional.minutes>
+                  <fuzz.seed>fresh</fuzz.seed>
                   <fuzz.executions>1000000</fuzz.executions>
                   <fuzz.seconds>10</fuzz.seconds>
                   <kvorum.matrix.depth>2</kvorum.matrix.depth>
@@ -469,6 +505,7 @@
               <artifactId>maven-failsafe-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
+                  <kvorum.seed>fresh</kvorum.seed>
                   <mutant.control>true</mutant.control>
                   <nemesis.kills>50</nemesis.kills>
                   <kvorum.matrix.depth>2</kvorum.matrix.depth>

@@ -355,24 +355,15 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>info.picocli</groupId>
-              <artifactId>picocli-codegen</artifactId>
-              <version>${picocli.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
         <executions>
           <execution>
-            <id>default-testCompile</id>
+            <id>default-compile</id>
             <configuration>
               <annotationProcessorPaths combine.children="append">
                 <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
+                  <groupId>info.picocli</groupId>
+                  <artifactId>picocli-codegen</artifactId>
+                  <version>${picocli.version}</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>
@@ -386,6 +377,9 @@
           <basedir>${kvorum.root}</basedir>
           <workingDirectory>${kvorum.root}</workingDirectory>
           <forkCount>${test.forks}</forkCount>
+          <!-- Shuffled, so that packages whose tests wait run beside those whose tests compute. -->
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
           <excludes>
             <!-- Surefire's own default, and what JMH generates: named like tests, and none. -->
             <exclude>**/*$*</exclude>
@@ -399,7 +393,6 @@
         <configuration>
           <basedir>${kvorum.root}</basedir>
           <workingDirectory>${kvorum.root}</workingDirectory>
-          <forkCount>${it.forks}</forkCount>
           <systemPropertyVariables>
             <kvorum.jar>${project.build.directory}/kvorum.jar</kvorum.jar>
             <kvorum.basedir>${kvorum.root}</kvorum.basedir>
@@ -568,6 +561,32 @@
   </build>
 
   <profiles>
+    <!-- Generates the code that runs the benchmarks among the tests. -->
+    <profile>
+      <id>jmh</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <annotationProcessorPaths combine.children="append">
+                    <path>
+                      <groupId>org.openjdk.jmh</groupId>
+                      <artifactId>jmh-generator-annprocess</artifactId>
+                      <version>${jmh.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What goes with the tarball when it is handed to others: its list of contents, and checksums. -->
     <profile>
       <id>release</id>
