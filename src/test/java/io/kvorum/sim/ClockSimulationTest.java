@@ -1,11 +1,13 @@
 package io.kvorum.sim;
 
 import io.kvorum.check.Porcupine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters in which one clock after the other is hours off. {@link SeedTest} has the properties of {@code clocks}. */
 class ClockSimulationTest {
     @Test
+    @Tag("seeds")
     void values_end_on_time_and_histories_stay_linearizable() {
         Porcupine.require();
         new SeedTest("clocks", ClockSimulationTest.class, 1, Simulation::runWrongClocks)

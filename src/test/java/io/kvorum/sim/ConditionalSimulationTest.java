@@ -3,6 +3,7 @@ package io.kvorum.sim;
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Registers;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose clients write conditionally. {@link SeedTest} has the properties of {@code conditional}. */
@@ -19,6 +20,7 @@ class ConditionalSimulationTest {
     }
 
     @Test
+    @Tag("seeds")
     void histories_of_every_key_are_linearizable() {
         new SeedTest("conditional", ConditionalSimulationTest.class, 2, Simulation::runConditional).run(run -> {
             run.coverage()

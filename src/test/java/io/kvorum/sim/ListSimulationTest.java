@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 /** Simulated clusters whose keys are listed all the time. {@link SeedTest} has the properties of {@code list}. */
 class ListSimulationTest {
     @Test
+    @Tag("seeds")
     void lists_show_each_key_once_and_none_that_was_deleted() {
         new SeedTest("list", ListSimulationTest.class, 3, Simulation::runListing)
                 .run(

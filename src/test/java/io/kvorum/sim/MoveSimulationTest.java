@@ -71,6 +71,7 @@ class MoveSimulationTest {
     }
 
     @Test
+    @Tag("seeds")
     void moves_end_and_keep_every_promise() {
         new SeedTest("move", MoveSimulationTest.class, 2, Simulation::runMoving).run(run -> {
             run.coverage().requireAll("move begun", "move switched");

@@ -75,6 +75,7 @@ class SimulationTest {
             "unknown attributes written");
 
     @Test
+    @Tag("seeds")
     void simulated_clusters_keep_every_promise() {
         SEEDS.run(SimulationTest::requireEnough, SimulationTest::shrink);
     }

@@ -2,11 +2,13 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose keys are followed. {@link SeedTest} has the properties of {@code watch}. */
 class WatchSimulationTest {
     @Test
+    @Tag("seeds")
     void events_never_go_back_synced_is_true_and_mirrors_become_equal() {
         new SeedTest("watch", WatchSimulationTest.class, 6, Simulation::runWatching)
                 .run(
