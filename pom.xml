@@ -32,7 +32,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
-    <test.jvm>-Xms512m -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xms512m -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Tests with these tags belong to the profile `proof`. -->
     <excludedGroups>long,released</excludedGroups>
     <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so four keep two cores busy. -->

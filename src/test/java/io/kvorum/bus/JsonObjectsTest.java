@@ -23,7 +23,7 @@ class JsonObjectsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1e2147483648, Infinity", "-1.5E+99999999999, -Infinity", "1e-99999999999, 0", "0e99999999999, 0"})
+    @CsvSource({"1e2147483649, Infinity", "-1.5E+99999999999, -Infinity", "1e-99999999999, 0", "0e99999999999, 0"})
     void a_number_beyond_all_decimals_is_written_as_it_was_read(String text, double nearest) {
         JsonObject object = JsonObject.of("n", number(text));
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.access.Rights;
 import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import io.kvorum.testing.TestAccounts;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code REQUIRE_HELM=1} in the environment it fails instead.
  */
 @Tag("long")
+@NeedsLoopbackAliases
 class ChartIT {
     private static final String SECURED = "tls.enabled=true,accounts.secretName=accounts,";
     /** All pods share the processors of one machine, and no request is to fail merely because others start. */

@@ -55,8 +55,9 @@ class AnswersTest {
                 .isEqualTo("v");
     }
 
+    /** A BigDecimal of JDK 25 just holds the first, and one of JDK 17 does not. It is spelt as a BigDecimal would write it. */
     @ParameterizedTest
-    @ValueSource(strings = {"1e2147483648", "{\"a\":[-1e99999999999,1e-99999999999]}"})
+    @ValueSource(strings = {"1E+2147483648", "1e2147483649", "{\"a\":[-1e99999999999,1e-99999999999]}"})
     void a_number_of_any_size_survives_a_request_and_an_answer_that_travel_as_objects(String document) {
         Buffer sent = Requests.value(Value.json(document)).put("key", "k").toBuffer();
 

@@ -4,6 +4,8 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.NeedsLoopbackAliases;
+import io.kvorum.testing.SystemMessages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
+@NeedsLoopbackAliases
 class ConnectorTest {
     private static Vertx vertx;
     private final HttpServer server = await(vertx.createHttpServer()
@@ -53,6 +56,6 @@ class ConnectorTest {
     @Test
     void a_name_where_nobody_is_says_so() {
         assertThat(failure(request("127.0.0.1", "127.0.0.8"), ConnectException.class))
-                .hasMessageContaining("refused");
+                .hasMessageContaining(SystemMessages.connectionRefused());
     }
 }

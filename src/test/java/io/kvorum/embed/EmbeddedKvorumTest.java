@@ -15,6 +15,7 @@ import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.SystemMessages;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -184,11 +185,11 @@ class EmbeddedKvorumTest {
         HttpServer other = await(serverAt(vertx, port));
         assertThatThrownBy(() -> await(EmbeddedKvorum.start(vertx, config)))
                 .hasMessageContaining("127.0.0.1:" + port)
-                .hasMessageContaining("in use");
+                .hasMessageContaining(SystemMessages.addressInUse());
 
         await(other.close());
         EmbeddedKvorum kvorum = await(EmbeddedKvorum.start(vertx, config));
-        assertThatThrownBy(() -> await(serverAt(vertx, port))).hasMessageContaining("in use");
+        assertThatThrownBy(() -> await(serverAt(vertx, port))).hasMessageContaining(SystemMessages.addressInUse());
         await(kvorum.stop());
     }
 

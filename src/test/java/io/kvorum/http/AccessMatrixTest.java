@@ -15,6 +15,7 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.request.Operation;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.RawHttp.Answer;
 import io.kvorum.testing.SignedHeaders;
@@ -102,6 +103,7 @@ class AccessMatrixTest {
     }
 
     @Test
+    @NeedsLoopbackAliases
     void with_a_secret_of_the_cluster() throws IOException {
         String secret = "access.clusterSecretFile=" + TestAccounts.write(directory.resolve("secret"), SECRET);
         try (TestNodes nodes = guarded(id -> List.of(secret))) {
@@ -113,6 +115,7 @@ class AccessMatrixTest {
 
     @Tag("long")
     @Test
+    @NeedsLoopbackAliases
     void with_mutual_tls() throws IOException {
         TestAuthority own = new TestAuthority(directory.resolve("own"));
         // Trusted for clients, so that its certificates get as far as the guard.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.RawHttp.Answer;
 import io.kvorum.testing.SignedHeaders;
@@ -179,6 +180,7 @@ class GuardTest {
     }
 
     @Test
+    @NeedsLoopbackAliases
     void a_source_that_keeps_failing_is_told_so_and_good_tokens_still_get_in() {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         String good = accounts.bearer("good", "monitor");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.SystemMessages;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Dot;
@@ -128,7 +129,7 @@ class SingleNodeTest extends NodesTest {
             second.with("http.port=" + taken.getLocalPort());
             assertThatThrownBy(() -> second.start("node1"))
                     .hasMessageContaining("127.0.0.1:" + taken.getLocalPort())
-                    .hasMessageContaining("in use");
+                    .hasMessageContaining(SystemMessages.addressInUse());
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.testing.NeedsLoopbackAliases;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -142,6 +143,7 @@ class HttpWireTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kv1.example", "kv1.example.", "pods.example", "127.0.0.1"})
+    @NeedsLoopbackAliases
     void a_peer_is_found_by_any_address_of_its_name_whatever_the_name_server_of_vertx_says(String host) {
         Wire.Reply reply = await(call(host, PING, PATIENCE));
         assertThat(reply.body().toString()).startsWith(host.replaceFirst("\\.$", ""));
@@ -149,6 +151,7 @@ class HttpWireTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pods.example", "127.0.0.1"})
+    @NeedsLoopbackAliases
     void discovery_tries_all_addresses_and_gives_up_on_silence(String host) {
         assertThat(await(call(host, TOPOLOGY, PATIENCE)).body().toString()).startsWith(host);
         Throwable silence =
@@ -157,12 +160,14 @@ class HttpWireTest {
     }
 
     @Test
+    @NeedsLoopbackAliases
     void discovery_that_finds_nobody_has_certainly_sent_nothing() {
         failure(call("127.0.0.9", TOPOLOGY, PATIENCE), ConnectException.class);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {204, 503})
+    @NeedsLoopbackAliases
     void a_name_of_several_nodes_leads_to_the_one_that_can_help(int status) {
         await(vertx.createHttpServer()
                 .requestHandler(
@@ -174,6 +179,7 @@ class HttpWireTest {
     }
 
     @Test
+    @NeedsLoopbackAliases
     void a_name_of_several_nodes_leads_to_the_one_that_is_meant() {
         await(vertx.createHttpServer()
                 .requestHandler(request -> request.response()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
@@ -284,6 +285,7 @@ class TlsPortTest {
     }
 
     @Test
+    @NeedsLoopbackAliases
     void a_source_that_crowds_displaces_only_itself() throws IOException {
         start(Transport.NIO, "limits.connections=6");
         SSLSocket slow = tls(authority.context(null), "TLSv1.3");
