@@ -97,7 +97,8 @@ public final class KvorumProcess implements AutoCloseable {
     /** SIGHUP, as from a terminal that is closed. */
     void hangUp() {
         try {
-            new ProcessBuilder("kill", "-HUP", Long.toString(process.pid()))
+            // By the shell, because the kill of procps does not know this name in a Turkish locale.
+            new ProcessBuilder("sh", "-c", "kill -s HUP " + process.pid())
                     .inheritIO()
                     .start()
                     .waitFor();

@@ -57,7 +57,7 @@ class LocalClusterIT {
         }
         String pid = Files.readString(directory.resolve("node3.pid")).strip();
         // They outlive the terminal that started them.
-        assertThat(Program.run("kill", "-HUP", pid).status()).isZero();
+        assertThat(Program.run("sh", "-c", "kill -s HUP " + pid).status()).isZero();
 
         succeeds("stop", "node2");
         assertThat(localCluster("status", "node2").output()).contains("node2 is not running");
