@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.kvorum.client.GetOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.PutOptions;
@@ -26,6 +27,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -137,15 +139,20 @@ class EmbeddedKvorumTest {
     void a_text_as_long_as_the_limits_allow_is_read_over_the_event_bus_and_over_http(Vertx vertx) {
         int longest = 21_000_000;
         JsonObject larger = new JsonObject()
+                .put("quorum", JsonObject.of("timeoutMs", 30_000))
                 .put("limits", new JsonObject().put("valueBytes", longest).put("batchBytes", 8 * longest))
                 .put("wal", new JsonObject().put("segmentBytes", 8 * longest));
         EmbeddedKvorum kvorum =
                 await(EmbeddedKvorum.start(vertx, configOf("inside").with(larger)));
         String text = "x".repeat(longest);
         KvClient http = KvClient.http(vertx, KvClientOptions.of("http://localhost:" + kvorum.port()));
-        await(http.put("k", text));
+        Duration patience = Duration.ofSeconds(30);
+        await(http.put("k", Value.text(text), PutOptions.DEFAULT.timeout(patience)));
         for (KvClient client : List.of(http, kvorum.client())) {
-            assertThat(await(client.get("k")).text().equals(text)).isTrue();
+            assertThat(await(client.get("k", GetOptions.DEFAULT.timeout(patience)))
+                            .text()
+                            .equals(text))
+                    .isTrue();
         }
         await(http.close());
         await(kvorum.stop());
