@@ -32,11 +32,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
-    <test.jvm>-Xms512m -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
     <!-- Tests with these tags belong to the profile `proof`. -->
     <excludedGroups>long,released</excludedGroups>
-    <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so four keep two cores busy. -->
-    <test.forks>4</test.forks>
+    <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
+    <test.forks>3</test.forks>
     <!-- The short tests of real processes mostly wait, so two run side by side. The long ones need the processors. -->
     <it.forks>2</it.forks>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -493,6 +493,7 @@
                   <watch.minutes>1</watch.minutes>
                   <move.minutes>2</move.minutes>
                   <conditional.minutes>3</conditional.minutes>
+                  <ends.seeds>20</ends.seeds>
                   <fuzz.seed>fresh</fuzz.seed>
                   <fuzz.executions>1000000</fuzz.executions>
                   <fuzz.seconds>10</fuzz.seconds>

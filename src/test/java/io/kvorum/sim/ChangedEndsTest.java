@@ -19,6 +19,7 @@ import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -177,8 +178,9 @@ class ChangedEndsTest {
     }
 
     @Test
+    @Tag("seeds")
     void a_change_of_the_end_never_brings_an_older_value_back() {
-        for (long seed = 1; seed <= Long.getLong("ends.seeds", 20); seed++) {
+        for (long seed = 1; seed <= Long.getLong("ends.seeds", 2); seed++) {
             int changed;
             try {
                 changed = new Run(seed).run();

@@ -132,6 +132,7 @@ class SimulationTest {
     /** What it had for them arrived after the reading, and not at all of them, for it keeps only so much (290 and others). */
     @ParameterizedTest
     @ValueSource(longs = {113, 114, 290, 576, 629, 695})
+    @Tag("long")
     void replicas_are_alike_although_a_node_that_left_while_cut_off_took_writes_alone(long seed) {
         SimSettings settings = Simulation.settings(seed);
         int thirdOfTheWork = settings.operations() / settings.clients() * (settings.thinkMillis() / 2 + 5) / 3;
@@ -152,6 +153,7 @@ class SimulationTest {
     /** Who was away while a node did what its old files do not have, and is the first to look, finds nothing wrong with it. */
     @ParameterizedTest
     @ValueSource(longs = {7016141, 7019454})
+    @Tag("long")
     void old_files_excuse_reads_while_a_member_that_was_away_can_vouch_for_them(long seed) {
         assertThat(Simulation.runWithoutUpgrade(seed, Simulation.faults(seed))
                         .coverage()
@@ -162,6 +164,7 @@ class SimulationTest {
     /** With W = 2 of three members: the one that remembers is down, the other two lose their disks. */
     @ParameterizedTest
     @ValueSource(longs = {17, 22, 47, 58})
+    @Tag("long")
     void disks_of_w_nodes_lost_at_once_excuse_reads_until_somebody_who_remembers_is_heard(long seed) {
         SimSettings settings = Simulation.settings(seed);
         int at = settings.operations() / settings.clients() * (settings.thinkMillis() / 2 + 5) / 3;
