@@ -3,7 +3,6 @@ package io.kvorum.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -22,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,10 +138,13 @@ class MixedClusterIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    static Stream<Release> ofLowerLevels() {
+        return Release.given().stream().filter(Release::isBelowCurrentLevel);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ofLowerLevels")
     void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install(Release release) {
-        assumeTrue(release.isBelowCurrentLevel(), "A new cluster takes a release of its own level");
         SampleKeys keys = new LwwKeys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
             cluster.launch(today, 1);
@@ -161,10 +164,13 @@ class MixedClusterIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    static Stream<Release> ofTheCurrentLevel() {
+        return Release.given().stream().filter(release -> !release.isBelowCurrentLevel());
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ofTheCurrentLevel")
     void a_released_node_of_the_current_level_may_come_late_to_a_new_cluster(Release release) {
-        assumeFalse(release.isBelowCurrentLevel(), "A new cluster refuses a release of a lower level");
         SampleKeys keys = release.keys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
             cluster.launch(today, 1);
@@ -178,11 +184,14 @@ class MixedClusterIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    static Stream<Release> withConditions() {
+        return Release.given().stream().filter(Release::knowsConditions);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("withConditions")
     void conditions_ends_and_command_lines_work_across_the_builds(Release release)
             throws InterruptedException, ExecutionException {
-        assumeTrue(release.knowsConditions(), "This release has no conditional writes");
         Path released = release.jar();
         LwwKeys keys = new LwwKeys();
         try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
