@@ -471,7 +471,7 @@
       <properties>
         <excludedGroups/>
         <!-- For minutes of the same work it pays to compile it well. -->
-        <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true</proof.jvm>
+        <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</proof.jvm>
         <it.forks>1</it.forks>
         <maven.source.skip>true</maven.source.skip>
       </properties>
