@@ -116,6 +116,8 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <forkCount>${it.forks}</forkCount>
+            <!-- The same on every file system. The slow build of the image then begins early, beside other tests. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
