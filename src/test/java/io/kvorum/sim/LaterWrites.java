@@ -5,6 +5,7 @@ import io.kvorum.bus.StorageMessages.MergeResults;
 import io.kvorum.check.History;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.Topology;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
@@ -75,8 +76,15 @@ final class LaterWrites {
                         record.versioned().context(),
                         timestamp,
                         List.copyOf(holders),
-                        cluster.knowsNewestMembers(node));
+                        cluster.knowsNewestMembers(node)
+                                && hasQuorumIn(node.process().topology()));
             }
+        }
+
+        /** A coordinator would also wait for the next replicas of a move, and for those that took the key over during the write. */
+        private boolean hasQuorumIn(Topology newest) {
+            return !newest.layout().isMoving()
+                    && holders.stream().map(cluster::node).allMatch(cluster.replicas(newest, record.key())::contains);
         }
     }
 
