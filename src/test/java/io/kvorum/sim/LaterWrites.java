@@ -23,7 +23,7 @@ import java.util.Random;
 
 /**
  * What a member of a later build would write: records with attributes that nobody here knows, beside a value and beside its key. It
- * does so as soon as the cluster allows it, and goes on until every replica has the record.
+ * does so as soon as the cluster allows it, and goes on until every replica has the record or a hint of it would be dropped.
  */
 final class LaterWrites {
     private static final String ATTRIBUTE = "unheardOf";
@@ -62,7 +62,15 @@ final class LaterWrites {
         }
 
         private void again(SimNode node) {
-            cluster.time().after(AGAIN_NANOS, () -> give(node));
+            if (!isOld()) {
+                cluster.time().after(AGAIN_NANOS, () -> give(node));
+            }
+        }
+
+        /** Nodes drop a hint at this age, because it could otherwise outlive the tombstone that supersedes it. */
+        private boolean isOld() {
+            long keepMillis = cluster.settings().keepSeconds() * 1_000L;
+            return keepMillis > 0 && new SimClock(cluster.time()).wallMillis() - timestamp.millis() >= keepMillis / 2;
         }
 
         private void took(SimNode node, Future<MergeResults> merged) {

@@ -1,5 +1,7 @@
 package io.kvorum.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,5 +12,14 @@ class PurgeSimulationTest {
     void deleted_keys_stay_deleted_when_their_tombstones_are_gone() {
         new SeedTest("purge", PurgeSimulationTest.class, 1, Simulation::runPurging)
                 .run("tombstones purged", "purge held up", "node let go");
+    }
+
+    /** Full replicas refuse a record of {@link LaterWrites} for longer than tombstones are kept. */
+    @Test
+    @Tag("long")
+    void write_of_a_later_build_is_not_retried_after_a_purge() {
+        long seed = 349442616362L;
+        assertThat(Simulation.runPurging(seed, Tuning.draw(seed), null).counts().acknowledged())
+                .isPositive();
     }
 }
