@@ -171,9 +171,9 @@ public sealed interface StorageMessages {
      * Look for records that nobody has to know of any more: see {@link io.kvorum.version.Versioned#neededUntilMillis}.
      *
      * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
-     * @param from 0 at first, and then the cursor of the slice before
+     * @param cursor null at first, and then the cursor of the slice before
      */
-    public record NextEnded(Ended kind, long untilMillis, int from) implements StorageMessages, AboutNode<Slice> {}
+    public record NextEnded(Ended kind, long untilMillis, String cursor) implements StorageMessages, AboutNode<Slice> {}
 
     /**
      * Some encoded records of a walk.
@@ -214,7 +214,7 @@ public sealed interface StorageMessages {
     public record PurgeReserved(ReservedPurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
 
     /** See {@link io.kvorum.replication.repair.ReservedRecords#dropExpiredValues}. */
-    public record DropExpiredValues(long untilMillis, int from) implements StorageMessages, AboutNode<Integer> {}
+    public record DropExpiredValues(long untilMillis, String cursor) implements StorageMessages, AboutNode<String> {}
 
     /** Write a snapshot that has none of the records which were removed so far. */
     public record PersistRemovals() implements StorageMessages, AboutNode<Void> {}

@@ -23,7 +23,7 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.MemorySettings;
-import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
@@ -69,7 +69,7 @@ final class ListWarmup {
 
     /** Takes the way of a page from the store over the wire to the client, and yields it. */
     static byte[] list() {
-        Store store = new Store(0, new MemorySettings(BYTES, 0, 0));
+        MemoryStore store = new MemoryStore(0, new MemorySettings(BYTES, 0, 0));
         Versioned state = Versioned.empty()
                 .write(new Dot(NODE, 1), HybridTimestamp.ZERO, null, Value.text(NODE), ConflictPolicy.LWW);
         for (int i = 0; i < KEYS; i++) {
@@ -98,7 +98,7 @@ final class ListWarmup {
     }
 
     /** Answers every question with the store's first page. */
-    private record PagesOf(Store store) implements Bus {
+    private record PagesOf(MemoryStore store) implements Bus {
         @Override
         @SuppressWarnings("unchecked") // a list asks for nothing but pages
         public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {

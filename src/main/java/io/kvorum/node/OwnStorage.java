@@ -257,8 +257,7 @@ final class OwnStorage implements RepairStorage {
     }
 
     private RecordWalk ended(Ended kind, long untilMillis) {
-        return (wanted, cursor) ->
-                page(new StorageMessages.NextEnded(kind, untilMillis, cursor == null ? 0 : Integer.parseInt(cursor)));
+        return (wanted, cursor) -> page(new StorageMessages.NextEnded(kind, untilMillis, cursor));
     }
 
     private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
@@ -313,7 +312,7 @@ final class OwnStorage implements RepairStorage {
     }
 
     @Override
-    public Future<Integer> dropExpiredValues(long untilMillis, int from) {
+    public Future<String> dropExpiredValues(long untilMillis, String from) {
         return ask(new StorageMessages.DropExpiredValues(untilMillis, from));
     }
 

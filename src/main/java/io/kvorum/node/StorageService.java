@@ -18,7 +18,9 @@ import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Build;
 import io.kvorum.version.Record;
@@ -26,7 +28,6 @@ import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +38,8 @@ public final class StorageService {
     private static final int ENDED_BYTES_AT_ONCE = 1 << 20;
 
     private final StorageEngine engine;
+    private final Prefetcher prefetcher;
+    private final Clock clock;
     private final StoreWalks walks;
     private final StoreWalks reservedWalks;
     private final OldRecords old;
@@ -46,13 +49,12 @@ public final class StorageService {
     private final HandlerTable handlers;
 
     private StorageService(StorageEngine engine, Retention retention, StoragePorts ports) {
-        Clock clock = ports.clock();
+
         this.engine = engine;
-        this.walks = new StoreWalks(engine::records, clock);
-        this.reservedWalks = new StoreWalks(
-                () -> engine.mayHoldReserved() ? engine.records() : Collections.emptyIterator(),
-                StoredRecord::isReserved,
-                clock);
+        this.clock = ports.clock();
+        this.prefetcher = engine.prefetcher();
+        this.walks = new StoreWalks(engine::walk, false, clock);
+        this.reservedWalks = new StoreWalks(engine::walk, true, clock);
         this.old = new OldRecords(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
@@ -136,22 +138,21 @@ public final class StorageService {
                 .on(StorageMessages.RaiseLevel.class, raise -> future(done -> engine.raise(raise.level(), done)))
                 .on(StorageMessages.ForgetLoss.class, forget -> future(engine::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
-                .on(StorageMessages.NextSlice.class, next -> Future.succeededFuture(walks.next(next)))
-                .on(StorageMessages.NextEnded.class, next -> Future.succeededFuture(ended(next)))
+                .on(StorageMessages.NextSlice.class, walks::next)
+                .on(StorageMessages.NextEnded.class, this::nextEnded)
                 .on(StorageMessages.ListKeys.class, list -> list(list.request()))
                 .on(
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
-                .on(StorageMessages.GetDigests.class, get -> Future.succeededFuture(engine.digests()))
+                .on(StorageMessages.GetDigests.class, get -> prefetched(prefetcher::digests)
+                        .map(warm -> engine.digests()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(
                         StorageMessages.Forget.class,
                         forget -> Future.succeededFuture(engine.remove(forget.key(), forget.digest())))
                 .on(StorageMessages.Purge.class, purge -> Future.succeededFuture(old.purge(purge.request())))
                 .on(StorageMessages.PurgeReserved.class, purge -> reservedRecords.purge(purge.request()))
-                .on(
-                        StorageMessages.DropExpiredValues.class,
-                        drop -> reservedRecords.dropExpiredValues(drop.untilMillis(), drop.from()))
+                .on(StorageMessages.DropExpiredValues.class, this::dropExpiredValues)
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
     }
@@ -210,24 +211,43 @@ public final class StorageService {
     }
 
     private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
-        return Future.succeededFuture(
-                reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.digested(), next.cursor())));
+        return reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.digested(), next.cursor()));
+    }
+
+    private static Future<Void> prefetched(Consumer<Runnable> prefetch) {
+        return Future.future(warm -> prefetch.accept(warm::complete));
+    }
+
+    private Future<String> dropExpiredValues(StorageMessages.DropExpiredValues drop) {
+        return prefetched(then -> prefetcher.ended(Ended.RESERVED_VALUES, drop.cursor(), drop.untilMillis(), then))
+                .compose(warm -> reservedRecords.dropExpiredValues(drop.untilMillis(), drop.cursor()));
+    }
+
+    private Future<StorageMessages.Slice> nextEnded(StorageMessages.NextEnded next) {
+        return prefetched(then -> prefetcher.ended(next.kind(), next.cursor(), next.untilMillis(), then))
+                .map(warm -> ended(next));
     }
 
     private StorageMessages.Slice ended(StorageMessages.NextEnded next) {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        int cursor = engine.ended(next.kind(), next.from(), next.untilMillis(), record -> {
+        String cursor = engine.ended(next.kind(), next.cursor(), next.untilMillis(), record -> {
             lines.add(record.line());
             digests.add(record.digest());
             bytes[0] += record.length();
             return lines.size() < ENDED_AT_ONCE && bytes[0] < ENDED_BYTES_AT_ONCE;
         });
-        return new StorageMessages.Slice(lines, digests, cursor < 0 ? null : Integer.toString(cursor), lines.size());
+        return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
 
     private Future<KeyPage> list(KeysRequest asked) {
+        return prefetched(then -> prefetcher.list(
+                        asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), clock.wallMillis(), then))
+                .compose(warm -> page(asked));
+    }
+
+    private Future<KeyPage> page(KeysRequest asked) {
         Promise<KeyPage> listed = Promise.promise();
         engine.list(
                 asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), asked.maxBytes(), listed::complete);

@@ -4,7 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.storage.table.MemorySettings;
-import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.RecordMemory;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
@@ -121,7 +121,7 @@ final class RecordLimits {
      * @param waiting memory that the records take which wait for the disk
      * @return memory that this one will take while it waits
      */
-    long requireRoom(Record record, Record heldOrNull, Store store, long heldBack, long waiting) {
+    long requireRoom(Record record, Record heldOrNull, RecordMemory store, long heldBack, long waiting) {
         requireLength(record);
         requireMemory(record, heldOrNull, store.claimedMemory(), heldBack);
         return requireQueue(record, waiting, Math.max(store.claimedMemory(), store.heapMemory()));

@@ -4,7 +4,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Entropy;
 import io.kvorum.storage.StorageException.Kind;
-import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.PlainLine;
@@ -38,7 +38,7 @@ final class Recovery {
 
     private boolean prepared;
     /** Null until the first record, or the end: its seed is in the snapshot. */
-    private Store store;
+    private MemoryStore store;
 
     private Identity identity;
     /** Its actor as lines have it; no line has an empty one. */
@@ -77,7 +77,7 @@ final class Recovery {
      * @param notices what an operator should know
      */
     record Recovered(
-            Store store,
+            MemoryStore store,
             SegmentWriter writer,
             Identity identity,
             long counter,
@@ -205,10 +205,10 @@ final class Recovery {
         }
     }
 
-    private Store store() {
+    private MemoryStore store() {
         if (store == null) {
             long seed = snapshot != null && snapshot.seed() >= 0 ? snapshot.seed() : freshSeed;
-            store = new Store(seed, settings.memory());
+            store = new MemoryStore(seed, settings.memory());
         }
         return store;
     }

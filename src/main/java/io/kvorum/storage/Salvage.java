@@ -3,8 +3,8 @@ package io.kvorum.storage;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.storage.table.Store;
 import io.kvorum.version.PlainLineBuffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +70,8 @@ final class Salvage {
      *
      * @param notices told of old segments that cannot be deleted
      */
-    SegmentWriter rewrite(Store store, long lastSegment, long lastCommit, Consumer<String> notices) throws IOException {
+    SegmentWriter rewrite(MemoryStore store, long lastSegment, long lastCommit, Consumer<String> notices)
+            throws IOException {
         long segment = lastSegment + 1;
         SegmentWriter log = SegmentWriter.create(disk, clock, settings, level, segment, lastCommit);
         writeSnapshot(store, segment, lastCommit);
@@ -78,7 +79,7 @@ final class Salvage {
         return log;
     }
 
-    private void writeSnapshot(Store store, long segment, long lastCommit) throws IOException {
+    private void writeSnapshot(MemoryStore store, long segment, long lastCommit) throws IOException {
         SnapshotWriter snapshot = SnapshotWriter.create(
                 disk,
                 new SnapshotWriter.Header(

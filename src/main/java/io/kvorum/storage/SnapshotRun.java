@@ -5,8 +5,8 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.Scheduler;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.storage.table.Store;
 import io.kvorum.version.PlainLineBuffer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class SnapshotRun {
     private final Background background;
     private final PacedBackground paced;
     private final StorageSettings settings;
-    private final Store store;
+    private final MemoryStore store;
     private final Wal wal;
     private final Consumer<String> notices;
     private final List<Listener> listeners = new ArrayList<>();
@@ -46,7 +46,7 @@ final class SnapshotRun {
             Scheduler scheduler,
             Clock clock,
             StorageSettings settings,
-            Store store,
+            MemoryStore store,
             Wal wal,
             Consumer<String> notices) {
         this.disk = disk;

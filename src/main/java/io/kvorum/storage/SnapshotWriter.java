@@ -4,8 +4,8 @@ import io.kvorum.json.Checksum;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.DiskFullException;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.storage.table.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p>{@code crc} covers everything before its line. The log goes on at {@code firstSegment}, the commit after {@code
- * commit}; {@code seed} is that of the {@link Store}.
+ * commit}; {@code seed} is that of the {@link MemoryStore}.
  */
 public final class SnapshotWriter {
     static final String FILE = "snapshot.json";

@@ -1,5 +1,6 @@
 package io.kvorum.storage;
 
+import io.kvorum.storage.table.RecordMemory;
 import io.kvorum.storage.table.Store;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -23,6 +24,7 @@ final class Snapshots {
 
     private final StorageSettings settings;
     private final Store store;
+    private final RecordMemory memory;
     private final Wal wal;
     private final LongPredicate lacksRoomFor;
     private final StorageListener listener;
@@ -58,6 +60,7 @@ final class Snapshots {
             Supplier<SnapshotRun> runs) {
         this.settings = settings;
         this.store = recovered.store();
+        this.memory = store.recordMemory();
         this.wal = wal;
         this.lacksRoomFor = lacksRoomFor;
         this.listener = listener;
@@ -87,7 +90,7 @@ final class Snapshots {
     }
 
     private long removedMemory() {
-        return store.removedMemory() - coveredRemovedMemory;
+        return memory.removedMemory() - coveredRemovedMemory;
     }
 
     /**
@@ -97,8 +100,8 @@ final class Snapshots {
     boolean isOneUrgent() {
         long twiceRemoved = 2 * removedMemory();
         long excess = settings.memory().excessBytes();
-        long free = settings.memory().recordBytes() - store.claimedMemory();
-        return twiceRemoved > excess && (twiceRemoved - excess >= free || twiceRemoved >= store.memory());
+        long free = settings.memory().recordBytes() - memory.claimedMemory();
+        return twiceRemoved > excess && (twiceRemoved - excess >= free || twiceRemoved >= memory.memory());
     }
 
     /** Whether the snapshot in place lacks all that had been removed when {@link Store#removedBytes} was this. */
@@ -145,7 +148,7 @@ final class Snapshots {
         run = runs.get();
         coveredBytes = logBytes;
         removedBytesBefore = store.removedBytes();
-        removedMemoryBefore = store.removedMemory();
+        removedMemoryBefore = memory.removedMemory();
         run.join(new SnapshotRun.Listener(this::taken, this::notTaken));
         run.join(waiting);
         run.start();

@@ -12,8 +12,12 @@ import io.kvorum.request.Directory;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.storage.table.RecordMemory;
+import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.storage.table.Walk;
 import io.kvorum.version.Acceptor;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
@@ -29,7 +33,6 @@ import io.kvorum.version.Value;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,6 +48,7 @@ public final class StorageEngine {
     private final StorageSettings settings;
     private final StorageListener listener;
     private final Store store;
+    private final RecordMemory memory;
     private final Wal wal;
     private final Minter minter;
     private final HybridClock time;
@@ -73,6 +77,7 @@ public final class StorageEngine {
         this.settings = settings;
         this.listener = listener;
         this.store = recovered.store();
+        this.memory = store.recordMemory();
         SegmentWriter writer = recovered.writer();
         this.space = new SpaceGuard(disk, background, scheduler, settings.diskReserveBytes(), recovered.usableBytes());
         this.wal = new Wal(background, scheduler, settings, writer, space::sampled, new WalOwner());
@@ -93,7 +98,14 @@ public final class StorageEngine {
                 listener,
                 recovered,
                 () -> new SnapshotRun(
-                        disk, background, scheduler, ports.clock(), settings, store, wal, listener::notice));
+                        disk,
+                        background,
+                        scheduler,
+                        ports.clock(),
+                        settings,
+                        recovered.store(),
+                        wal,
+                        listener::notice));
         this.urgentSnapshots = new UrgentSnapshots(snapshots, scheduler, listener, this::isOpen);
         this.lostRecords = recovered.lostRecords();
     }
@@ -307,7 +319,8 @@ public final class StorageEngine {
     }
 
     private Appended append(Record record, Record heldOrNull) {
-        long heapBytes = limits.requireRoom(record, heldOrNull, store, snapshots.memoryHeldBack(), wal.pendingMemory());
+        long heapBytes =
+                limits.requireRoom(record, heldOrNull, memory, snapshots.memoryHeldBack(), wal.pendingMemory());
         Appended appended = new Appended(record, wal.append(record, heapBytes));
         pending.put(record.key(), appended);
         wal.flushSoon();
@@ -375,19 +388,19 @@ public final class StorageEngine {
         }
     }
 
-    /** Walks over all durable records; writes may go on meanwhile, and may be seen or not. */
-    public Iterator<StoredRecord> records() {
-        return store.records();
+    /** Walks over durable records; writes may go on meanwhile, and may be seen or not. */
+    public Walk walk(Selection selection) {
+        return store.walk(selection);
     }
 
-    /** See {@link Store#mayHoldReserved}. */
-    public boolean mayHoldReserved() {
-        return store.mayHoldReserved();
+    /** See {@link Store#prefetcher}. */
+    public Prefetcher prefetcher() {
+        return store.prefetcher();
     }
 
     /** Shows durable records that time has made removable, see {@link Store#ended}. */
-    public int ended(Ended kind, int from, long untilMillis, Predicate<StoredRecord> action) {
-        return store.ended(kind, from, untilMillis, action);
+    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
+        return store.ended(kind, cursor, untilMillis, action);
     }
 
     /**
@@ -433,7 +446,7 @@ public final class StorageEngine {
 
     /** Bytes that records take, with the gaps between them. Callable from any thread. */
     public long recordMemory() {
-        return store.memory();
+        return memory.memory();
     }
 
     /**
@@ -442,7 +455,7 @@ public final class StorageEngine {
      */
     public long recordHeapMemory() {
         return Math.max(
-                store.heapMemory(), store.hasLeftHeap() ? settings.memory().recordBytes() : 0);
+                memory.heapMemory(), memory.hasLeftHeap() ? settings.memory().recordBytes() : 0);
     }
 
     /** Bytes that the writes take which wait for the disk. Callable from any thread. */
@@ -452,12 +465,12 @@ public final class StorageEngine {
 
     /** Bytes left for records before writes that need more are refused; negative beyond. Callable from any thread. */
     public long freeRecordMemory() {
-        return settings.memory().recordBytes() - store.claimedMemory();
+        return settings.memory().recordBytes() - memory.claimedMemory();
     }
 
-    /** See {@link Store#memoryLimit}. Callable from any thread. */
+    /** See {@link RecordMemory#memoryLimit}. Callable from any thread. */
     public long recordMemoryLimit() {
-        return store.memoryLimit();
+        return memory.memoryLimit();
     }
 
     /** Keys held, deleted ones included. */
@@ -607,9 +620,10 @@ public final class StorageEngine {
     private final class WalOwner implements Wal.Owner {
         @Override
         public void committed(Batch batch, SegmentWriter.Landed landed) {
+            store.putAll(batch.records());
             long sequence = batch.firstSequence();
             for (Record record : batch.records()) {
-                store.put(record);
+
                 Appended waiting = pending.get(record.key());
                 if (waiting != null && waiting.sequence() == sequence) {
                     pending.remove(record.key());

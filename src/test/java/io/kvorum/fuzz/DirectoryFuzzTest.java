@@ -7,7 +7,7 @@ import io.kvorum.replication.KeysRequest;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.table.KeyPage;
-import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.testing.SlowDirectory;
 import io.kvorum.testing.Versions;
 import java.util.ArrayList;
@@ -26,7 +26,8 @@ class DirectoryFuzzTest {
     }
 
     private static final class Question implements Target<KeysRequest, List<String>> {
-        private final Store store = new Store(1, StorageRig.settings().memory());
+        private final MemoryStore store =
+                new MemoryStore(1, StorageRig.settings().memory());
         private final List<String> keys = new ArrayList<>();
 
         Question() {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Watches, in the order of the rules of {@code src/docs/internals/watches.md}. */
 final class WatchMutants {
-    private static final String STORE = "storage/table/Store.java";
+    private static final String STORE = "storage/table/MemoryStore.java";
     private static final String COORDINATOR = "replication/Coordinator.java";
     private static final String MEMBER = "replication/watch/MemberJournal.java";
     private static final String SUBSCRIPTION = "replication/watch/Subscription.java";

@@ -8,6 +8,7 @@ import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.storage.table.Walk;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.HybridTimestamp;
@@ -24,8 +25,8 @@ class StoreWalksTest {
     private final ManualClock clock = new ManualClock();
     private final Map<String, Record> store = new TreeMap<>();
     private int encoded;
-    private final StoreWalks walks =
-            new StoreWalks(() -> store.values().stream().map(this::held).iterator(), clock);
+    private final StoreWalks walks = new StoreWalks(
+            selection -> Walk.over(store.values().stream().map(this::held).iterator(), selection), false, clock);
 
     private StoredRecord held(Record record) {
         return new StoredRecord() {
@@ -75,7 +76,7 @@ class StoreWalksTest {
     }
 
     private Slice next(Predicate<String> wanted, String cursor) {
-        return walks.next(new NextSlice(wanted, 0, false, cursor));
+        return walks.next(new NextSlice(wanted, 0, false, cursor)).result();
     }
 
     /** All slices of a walk, from the first on. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Walk;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Record;
@@ -178,7 +180,14 @@ final class Journal {
     /** All that a store holds, by key. */
     static SortedMap<String, Record> held(StorageEngine engine) {
         SortedMap<String, Record> held = new TreeMap<>();
-        engine.records().forEachRemaining(record -> held.put(record.key(), StorageRig.held(engine, record.key())));
+        Walk walk = engine.walk(Selection.ALL);
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = walk.next(0, record -> {
+                held.put(record.key(), StorageRig.held(engine, record.key()));
+                return true;
+            });
+        }
         return held;
     }
 

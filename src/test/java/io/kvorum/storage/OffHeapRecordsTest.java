@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.storage.table.MemorySettings;
-import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
@@ -22,7 +22,7 @@ class OffHeapRecordsTest {
     /** The gaps that any store may have. */
     private static final long SPARE = 3 << 20;
 
-    private final Store store = new Store(1, MEMORY);
+    private final MemoryStore store = new MemoryStore(1, MEMORY);
     private final Map<String, Record> model = new HashMap<>();
     private long millis;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
@@ -30,7 +30,7 @@ class StoreMemoryTest {
 
     private static final long NOW = 1_800_000_000_000L;
 
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
     private final Map<String, Record> model = new HashMap<>();
 
     /** Mostly small, some beyond what shares its memory with others. */
@@ -65,7 +65,7 @@ class StoreMemoryTest {
     void a_heap_of_any_regions_holds_what_was_put_last() {
         Seeds.forEach(5, (random, i) -> {
             int region = (1 << 20) << i;
-            Store some = new Store(random.nextLong() >>> 1, new MemorySettings(Long.MAX_VALUE, 0, region));
+            MemoryStore some = new MemoryStore(random.nextLong() >>> 1, new MemorySettings(Long.MAX_VALUE, 0, region));
             Map<String, Record> last = new HashMap<>();
             for (int put = 0; put < 30_000; put++) {
                 String value = "v".repeat(random.nextInt(2_000));
@@ -168,7 +168,7 @@ class StoreMemoryTest {
         long region = 1 << 20;
         Map<Integer, Long> taken = Map.of(1 << 20, 2 * region, 600_000, region, 500_000, region / 2);
         taken.forEach((length, bytes) -> {
-            Store some = new Store(1, new MemorySettings(Long.MAX_VALUE, 0, (int) region));
+            MemoryStore some = new MemoryStore(1, new MemorySettings(Long.MAX_VALUE, 0, (int) region));
             some.put(Versions.first("k", "node1@a", 1, "v".repeat(length)));
             assertThat(some.memory()).isEqualTo(bytes);
             some.put(Versions.first("k", "node1@a", 2, "v"));

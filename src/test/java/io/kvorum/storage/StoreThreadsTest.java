@@ -3,8 +3,8 @@ package io.kvorum.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.storage.table.Store;
 import io.kvorum.testing.Threads;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.PlainLineBuffer;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class StoreThreadsTest {
     private static final int KEYS = 100_000;
 
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
 
     @Test
     void a_scrape_counts_no_key_that_was_only_ever_deleted_and_none_twice() throws InterruptedException {

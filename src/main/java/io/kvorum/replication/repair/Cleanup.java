@@ -11,6 +11,8 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.SectionKeys;
+import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -118,6 +121,12 @@ public final class Cleanup implements TopologyListener {
         @Override
         public boolean wants(String key) {
             return !replicas(key).contains(settings.self());
+        }
+
+        @Override
+        public Predicate<String> wanted() {
+            String self = settings.self();
+            return new SectionKeys(Sections.notShared(by, by.placement().n(), self, self), this::wants);
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.SectionKeys;
 import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One walk over the records that this node shares with some others, as far as they may differ ({@link DifferingSections}): what
@@ -120,6 +122,13 @@ final class Comparison implements PacedWalk.Visitor {
         PreferenceList replicas = ring.replicas(key);
         return (!isMember || replicas.contains(settings.self()))
                 && replicas.nodes().stream().anyMatch(node -> mayDiffer(node, Sections.of(key)));
+    }
+
+    @Override
+    public Predicate<String> wanted() {
+        BitSet sections = new BitSet(Sections.COUNT);
+        differing.values().forEach(sections::or);
+        return new SectionKeys(sections, this::wants);
     }
 
     private boolean mayDiffer(String node, int section) {

@@ -29,7 +29,7 @@ final class ExpiredValueSweep {
 
     /** Begins to look for such values; to be called once. */
     void start() {
-        later(Forgetting.EVERY_MILLIS, 0);
+        later(Forgetting.EVERY_MILLIS, null);
     }
 
     /** Frees nothing more. */
@@ -38,20 +38,20 @@ final class ExpiredValueSweep {
         next.cancel();
     }
 
-    private void later(long millis, int from) {
+    private void later(long millis, String from) {
         if (!stopped) {
             next = ports.scheduler().after(millis, () -> sweep(from));
         }
     }
 
-    private void sweep(int from) {
+    private void sweep(String from) {
         if (!enabled.getAsBoolean()) {
             start();
             return;
         }
         storage.dropExpiredValues(retention.forgettableMillis(ports.clock().wallMillis()), from)
                 .onComplete((cursor, failure) -> {
-                    if (failure != null || cursor < 0) {
+                    if (failure != null || cursor == null) {
                         start();
                     } else {
                         later(REST_MILLIS, cursor);

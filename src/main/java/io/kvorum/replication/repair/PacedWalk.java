@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One walk over this node's records, a few at a time, to do something about each for which other nodes are asked. It rests
@@ -48,6 +49,11 @@ final class PacedWalk {
     interface Visitor {
         /** Whether the key's record is to be visited; asked on another thread. */
         boolean wants(String key);
+
+        /** The same as a filter, which may name the sections of the ring that hold those keys. */
+        default Predicate<String> wanted() {
+            return this::wants;
+        }
 
         /** Completes when all has been done that can be; which nodes failed is said in {@code part} alone. */
         Future<?> visit(List<Replicas.Held> records, Part part);
@@ -123,7 +129,7 @@ final class PacedWalk {
 
     private void turn(String cursor) {
         long since = ports.clock().nanoTime();
-        records.next(visitor::wants, cursor)
+        records.next(cursor == null ? visitor.wanted() : visitor::wants, cursor)
                 .onComplete(
                         next -> {
                             page = next;

@@ -36,5 +36,5 @@ public interface RepairStorage {
     Future<Void> receive(List<Record> records);
 
     /** See {@link ReservedRecords#dropExpiredValues}. */
-    Future<Integer> dropExpiredValues(long untilMillis, int from);
+    Future<String> dropExpiredValues(long untilMillis, String from);
 }

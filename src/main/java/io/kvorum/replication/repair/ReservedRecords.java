@@ -34,12 +34,12 @@ public final class ReservedRecords {
      * Replaces some of the values that had expired at this time by tombstones. These are logged: a reader may have been told that the
      * value is gone, so no crash may bring it back.
      *
-     * @param from 0 at first, and then what the call before yielded
-     * @return yields where to go on, or -1 when that was all, once the tombstones are on disk
+     * @param from null at first, and then what the call before yielded
+     * @return yields where to go on, or null when that was all, once the tombstones are on disk
      */
-    public Future<Integer> dropExpiredValues(long untilMillis, int from) {
+    public Future<String> dropExpiredValues(long untilMillis, String from) {
         List<Record> tombstones = new ArrayList<>();
-        int cursor = engine.ended(Ended.RESERVED_VALUES, from, untilMillis, stored -> {
+        String cursor = engine.ended(Ended.RESERVED_VALUES, from, untilMillis, stored -> {
             Record record = stored.record();
             if (ReservedKeys.holdsExpiredValue(record.versioned(), untilMillis)) {
                 tombstones.add(Record.of(record.key(), ReservedKeys.withoutValue(record.versioned())));
@@ -50,7 +50,7 @@ public final class ReservedRecords {
         for (Record tombstone : tombstones) {
             last = Math.max(last, engine.receive(tombstone).sequence());
         }
-        Promise<Integer> durable = Promise.promise();
+        Promise<String> durable = Promise.promise();
         engine.whenDurable(last, failure -> durable.complete(cursor, failure));
         return durable.future();
     }

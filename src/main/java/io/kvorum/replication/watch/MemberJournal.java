@@ -145,6 +145,12 @@ public final class MemberJournal {
     }
 
     private Future<KeyPage> list(String prefix, String afterOrNull, long nowMillis) {
+        Promise<Void> prefetched = Promise.promise();
+        engine.prefetcher().list(prefix, null, afterOrNull, PAGE_KEYS, nowMillis, prefetched::complete);
+        return prefetched.future().compose(warm -> page(prefix, afterOrNull, nowMillis));
+    }
+
+    private Future<KeyPage> page(String prefix, String afterOrNull, long nowMillis) {
         Promise<KeyPage> listed = Promise.promise();
         engine.listAt(prefix, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis, listed::complete);
         return listed.future();

@@ -1,186 +1,37 @@
 package io.kvorum.storage.table;
 
-import io.kvorum.failure.Invariant;
 import io.kvorum.request.Directory;
-import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.Expiry;
-import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.PlainLine;
-import io.kvorum.version.PlainLineBuffer;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
-import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
-import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The durable state: every key's record, packed. One thread at a time, but for {@link #lines}, {@link #liveKeys}, {@link
- * #memory}, {@link #heapMemory}, {@link #hasLeftHeap}, {@link #memoryLimit} and {@link #claimedMemory}.
+ * The durable state: every key's record. Used by one thread at a time, except where a method says otherwise.
+ *
+ * <p>All reads are synchronous, so nothing comes between a read and the write that depends on it. Callers that must not wait for a
+ * disk use the {@link #prefetcher} first.
  */
-public final class Store {
-    /** What a key takes of the table at most, beside its record: an entry in a table that has just doubled. */
-    private static final int ENTRY_BYTES = 22;
-
-    private final long seed;
-    private final MemorySettings settings;
-    private final KeyTable table;
-    private final KeyList keys;
-    private final Packer packer = new Packer();
-    private final SectionDigests digests = new SectionDigests(packer::hashOfDots);
-    private final EndedRecords ended = new EndedRecords(EndedRecords::neededUntil);
-    private final EndedRecords reservedValues = new EndedRecords(EndedRecords::reservedValueExpires);
-    private final EndedRecords reservedKeys = new EndedRecords(this::unusedSince);
-    /** All written by the one thread, read by scrapes of the metrics. */
-    private volatile int liveKeys;
-
-    private volatile long memory;
-    private volatile long heapMemory;
-    private volatile long largeMemory;
-    private volatile long claimed;
-    private volatile boolean hasLeftHeap;
-
-    /** Changes so far: by it a record that was found knows that others may have taken its place. */
-    private long changes;
-
-    private long removedBytes;
-    private long removedMemory;
-    private boolean mayHoldReserved;
-    /** Null until somebody follows keys. */
-    private Journal journal;
-
-    /** @param seed of the hash of keys: a snapshot is read back fastest into a store of the seed of the one it was taken of */
-    public Store(long seed, MemorySettings memory) {
-        this.seed = seed;
-        settings = memory;
-        table = new KeyTable(seed, memory, this::changing);
-        keys = new KeyList(table, memory, packer::hashOfDots);
-    }
-
-    public long seed() {
-        return seed;
-    }
-
-    private void changing(int part, Packed before, Packed after) {
-        digests.changing(part, before, after);
-        keys.changing(part, before, after);
-        ended.changing(part, before, after);
-        if (mayHoldReserved) {
-            reservedValues.changing(part, before, after);
-            reservedKeys.changing(part, before, after);
-        }
-        if (journal != null && journal.isRecording()) {
-            String key = (after == null ? before : after).key();
-            if (journal.isRecording(key) && isNews(before, after)) {
-                journal.changed(key);
-            }
-        }
-    }
-
-    /** A tombstone is news even where there was no value: another replica may hold the one that it deletes. */
-    private boolean isNews(Packed before, Packed after) {
-        return after == null
-                ? Packed.hasValue(before.facts())
-                : packer.hashOfWrites(after) != (before == null ? 0 : packer.hashOfWrites(before));
-    }
-
-    /** Notes all changes from now on in this journal. */
-    public void keepJournal(Journal next) {
-        journal = next;
-    }
-
-    /** The {@link Fingerprint} of the key as it is shown at this time. */
-    public long fingerprint(String key, long nowMillis) {
-        Packed packed = table.get(utf8(key));
-        return packed == null ? Fingerprint.NO_VALUE : packer.fingerprint(packed, nowMillis);
-    }
-
-    /** Only records without a value are unpacked, and these are small. */
-    private long unusedSince(Packed record) {
-        return Packed.hasValue(record.facts()) || !record.hasKeyAttributes()
-                ? Expiry.NEVER_MILLIS
-                : ReservedKeys.unusedSinceMillis(packer.unpack(record).versioned());
-    }
-
-    private static byte[] utf8(String key) {
-        return key.getBytes(StandardCharsets.UTF_8);
-    }
+public interface Store {
 
     /** The record, null when the key was never heard of. */
-    public Record get(String key) {
-        Packed packed = table.get(utf8(key));
-        return packed == null ? null : packer.unpack(packed, key);
-    }
+    Record get(String key);
 
     /** The record where it lies, null when the key was never heard of; valid until the next change. */
-    public StoredRecord find(String key) {
-        Packed packed = table.get(utf8(key));
-        return packed == null ? null : new Held(key, packed);
-    }
+    StoredRecord find(String key);
 
-    public void put(Record record) {
-        mayHoldReserved |= !record.versioned().attributes().isEmpty();
-        table.put(packer.pack(utf8(record.key()), record));
-        changed();
-    }
+    /** Replaces what is held of the record's key. */
+    void put(Record record);
 
-    /** Puts a record that was read back, unless the key has one already; says whether it did. */
-    public boolean putIfAbsent(PlainLine line) {
-        mayHoldReserved |= line.keyAttributesFrom() < line.keyAttributesTo();
-        boolean isNew = table.putIfAbsent(packer.pack(line));
-        changed();
-        return isNew;
-    }
-
-    private void changed() {
-        changes++;
-        // A volatile field costs little to read and much to write, and most records replace one of their size.
-        if (liveKeys != table.liveKeys()) {
-            liveKeys = table.liveKeys();
-        }
-        reckon();
-    }
-
-    private void reckon() {
-        long index = keys.memory();
-        if (table.fitHeap(settings.recordBytes() - index)) {
-            hasLeftHeap = true;
-        }
-        if (heapMemory != table.recordBytesOnHeap() + index) {
-            heapMemory = table.recordBytesOnHeap() + index;
-        }
-        if (largeMemory != table.largeRecordBytes()) {
-            largeMemory = table.largeRecordBytes();
-        }
-        if (memory != table.recordBytes() + index) {
-            memory = table.recordBytes() + index;
-        }
-        if (claimed != table.claimedBytes() + index) {
-            claimed = table.claimedBytes() + index;
-        }
-    }
-
-    /** Removes the key's record if this is its digest; says whether it did. */
-    public boolean remove(String key, RecordDigest digest) {
-        byte[] utf8 = utf8(key);
-        Packed packed = table.get(utf8);
-        if (packed == null || !packer.digest(packed).equals(digest)) {
-            return false;
-        }
-        removedBytes += packed.lineLength();
-        removedMemory += settings.claimedBytes(packed.length()) + ENTRY_BYTES;
-        table.remove(utf8);
-        changed();
-        return true;
-    }
+    /** Puts the records of one group commit, in their order. */
+    void putAll(List<Record> records);
 
     /** Joins a record into what is held: replaying it a second time changes nothing. */
-    public void merge(Record record, ConflictPolicy policy) {
+    default void merge(Record record, ConflictPolicy policy) {
         Record held = get(record.key());
         if (held == null) {
             put(record);
@@ -194,204 +45,60 @@ public final class Store {
         }
     }
 
-    /** Keys that hold a value. Callable from any thread. */
-    public int liveKeys() {
-        return liveKeys;
-    }
+    /** Removes the key's record if this is its digest; says whether it did. */
+    boolean remove(String key, RecordDigest digest);
 
-    /** Bytes that records take, with the gaps between them and the index of their keys. Callable from any thread. */
-    public long memory() {
-        return memory;
-    }
+    /** Notes all changes from now on in this journal. */
+    void keepJournal(Journal next);
 
-    /** The part of {@link #memory} that is on the heap. Callable from any thread. */
-    public long heapMemory() {
-        return heapMemory;
-    }
+    /** The {@link io.kvorum.storage.journal.Fingerprint} of the key as it is shown at this time. */
+    long fingerprint(String key, long nowMillis);
 
-    /** Whether any record ever lay off the heap. Callable from any thread. */
-    public boolean hasLeftHeap() {
-        return hasLeftHeap;
-    }
-
-    /**
-     * What {@link #memory} may grow to while large records keep their share of it: only small ones can use the memory off the heap.
-     * Callable from any thread.
-     */
-    public long memoryLimit() {
-        long large = largeMemory;
-        double small = Math.max(0, memory - large);
-        double offHeap = large == 0 ? settings.offHeapBytes() : small / large * settings.recordBytes();
-        return settings.recordBytes() + Math.min(settings.offHeapBytes(), (long) offHeap);
-    }
-
-    /** Bytes of heap to reckon with for the records: what they take, their keys' entries and index, and as many gaps as there may be. */
-    public long claimedMemory() {
-        return claimed;
-    }
-
-    /** False while no key ever had attributes, of which a promise is one: then nobody has to look for reserved keys. */
-    public boolean mayHoldReserved() {
-        return mayHoldReserved;
-    }
-
-    /** Length of the lines of all records removed so far. */
-    public long removedBytes() {
-        return removedBytes;
-    }
-
-    /** Bytes of memory that all records removed so far would take if they came back. */
-    public long removedMemory() {
-        return removedMemory;
-    }
-
-    /** All keys, those with nothing but a tombstone included. */
-    public int size() {
-        return table.size();
-    }
-
-    /** Length of all records' lines. */
-    public long bytes() {
-        return table.lineBytes();
-    }
-
-    /** What tells apart stores that hold something else; null while it is made, call after call. See {@link SectionDigests}. */
-    public long[] digests() {
-        return digests.next(table);
-    }
+    /** For each of the ring's sections, the XOR of its records' hashes. Null while they are computed: each call does a part. */
+    long[] digests();
 
     /**
      * Lists keys that hold a value, in the order of their bytes in UTF-8.
      *
      * @param prefix what they begin with
+     * @param directoryOrNull shows only the first key of each subdirectory, and none of the subdirectory that the cursor lies in
      * @param afterOrNull only keys behind this one, which need not be there
      * @param maxKeys at most so many, at least 1
      * @param maxBytes what the keys may take together; the first comes anyway
      * @param nowMillis values that have ended by then are left out
      * @return to be asked until it yields the page: each time that it yields null, it has done another part of the work for it
      */
-    public Supplier<KeyPage> list(String prefix, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
-        return list(prefix, null, afterOrNull, maxKeys, maxBytes, nowMillis);
-    }
-
-    /** The same, but of each subdirectory only the first key, and none of the subdirectory that the cursor lies in. */
-    public Supplier<KeyPage> list(
-            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
-        Supplier<KeyPage> list = keys.list(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
-        return () -> {
-            KeyPage page = list.get();
-            reckon();
-            return page;
-        };
-    }
+    Supplier<KeyPage> list(
+            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis);
 
     /**
      * Shows some of the records of a kind that time has made removable; they may be read until the next change.
      *
-     * @param from 0 at first, and then what the call before returned
+     * @param cursor null at first, and then what the call before returned
      * @param untilMillis those that were so by then, in milliseconds since 1970
      * @param action says whether there is room for more; a few may come anyway
-     * @return where to go on; -1 when that was all
+     * @return where to go on; null when that was all
      */
-    public int ended(Ended kind, int from, long untilMillis, Predicate<StoredRecord> action) {
-        EndedRecords index =
-                switch (kind) {
-                    case RECORDS -> ended;
-                    case RESERVED_VALUES -> reservedValues;
-                    case RESERVED_KEYS -> reservedKeys;
-                };
-        int next = index.next(table, from, untilMillis, packed -> action.test(new Held(packed.key(), packed)));
-        return next == KeyTable.PARTS ? -1 : next;
-    }
+    String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action);
 
-    /** All records, packed; tolerates changes while it is walked, and then may or may not show them. */
-    public Iterator<Packed> packed() {
-        return table.iterator();
-    }
+    /** Begins a walk over the records of a selection. */
+    Walk walk(Selection selection);
 
-    /** Puts the lines of packed records in place of other lines; on any thread that they were handed to. */
-    public void lines(List<Packed> packed, PlainLineBuffer lines) {
-        lines.clear();
-        for (Packed one : packed) {
-            if (!packer.addLine(one, lines)) {
-                lines.line(packer.unpack(one).line());
-            }
-        }
-    }
+    /** Brings into memory what later calls will read. */
+    Prefetcher prefetcher();
 
-    /** All records; tolerates changes like {@link #packed}. */
-    public Iterator<StoredRecord> records() {
-        Iterator<Packed> packed = packed();
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return packed.hasNext();
-            }
+    /** Keys that hold a value. Callable from any thread. */
+    int liveKeys();
 
-            @Override
-            public StoredRecord next() {
-                Packed next = packed.next();
-                return new Held(next.key(), next);
-            }
-        };
-    }
+    /** All keys, those with nothing but a tombstone included. */
+    int size();
 
-    private final class Held implements StoredRecord {
-        private final String key;
-        private final Packed packed;
-        private final long asOf = changes;
+    /** Length of all records' lines. */
+    long bytes();
 
-        Held(String key, Packed packed) {
-            this.key = key;
-            this.packed = packed;
-        }
+    /** Length of the lines of all records removed so far. */
+    long removedBytes();
 
-        private Packed packed() {
-            Invariant.check(asOf == changes, "a record read before the next change", key);
-            return packed;
-        }
-
-        @Override
-        public String key() {
-            return key;
-        }
-
-        @Override
-        public byte[] line() {
-            return record().line();
-        }
-
-        @Override
-        public int length() {
-            return packed().lineLength();
-        }
-
-        @Override
-        public boolean hasValueAt(long millis) {
-            long facts = packed().facts();
-            return Packed.hasValue(facts)
-                    && (!Packed.ends(facts)
-                            || !record().versioned().shownAt(millis).values().isEmpty());
-        }
-
-        @Override
-        public HybridTimestamp timestamp() {
-            return Packer.timestamp(packed());
-        }
-
-        @Override
-        public boolean isReserved() {
-            return packed().hasKeyAttributes() && StoredRecord.super.isReserved();
-        }
-
-        @Override
-        public RecordDigest digest() {
-            return packer.digest(packed());
-        }
-
-        @Override
-        public Record record() {
-            return packer.unpack(packed(), key);
-        }
-    }
+    /** What the records take of the memory. */
+    RecordMemory recordMemory();
 }

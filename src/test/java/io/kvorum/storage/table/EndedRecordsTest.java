@@ -17,19 +17,19 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class EndedRecordsTest {
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
     private int shown;
 
-    private Set<String> ended(Store of, long untilMillis) {
+    private Set<String> ended(MemoryStore of, long untilMillis) {
         TreeSet<String> keys = new TreeSet<>();
         shown = 0;
-        int from = 0;
-        while (from >= 0) {
+        String from = null;
+        do {
             from = of.ended(Ended.RECORDS, from, untilMillis, record -> {
                 shown++;
                 return keys.add(record.key());
             });
-        }
+        } while (from != null);
         return keys;
     }
 
@@ -52,7 +52,8 @@ class EndedRecordsTest {
     @Test
     void shows_just_what_the_records_themselves_say() {
         Seeds.forEach(30, (random, i) -> {
-            Store any = new Store(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore any =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             Map<String, Record> model = new HashMap<>();
             for (int n = 0; n < 400; n++) {
                 change(any, model, "k" + random.nextInt(100), random);
@@ -69,7 +70,7 @@ class EndedRecordsTest {
         });
     }
 
-    private static void change(Store store, Map<String, Record> model, String key, Random random) {
+    private static void change(MemoryStore store, Map<String, Record> model, String key, Random random) {
         if (random.nextInt(4) == 0 && model.containsKey(key)) {
             store.remove(key, store.find(key).digest());
             model.remove(key);

@@ -31,7 +31,7 @@ class KeyListTest {
     private static final int ALL = Integer.MAX_VALUE;
     private static final long NOW = 1_800_000_000_000L;
 
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
 
     private void put(String... keys) {
         for (String key : keys) {
@@ -43,7 +43,7 @@ class KeyListTest {
         return page.keys().stream().map(ListedKey::key).toList();
     }
 
-    private static KeyPage page(Store store, String prefix, String after, int maxKeys, long maxBytes) {
+    private static KeyPage page(MemoryStore store, String prefix, String after, int maxKeys, long maxBytes) {
         return finish(store.list(prefix, after, maxKeys, maxBytes, NOW));
     }
 
@@ -60,7 +60,7 @@ class KeyListTest {
     }
 
     /** All keys, page by page. */
-    private static List<String> pages(Store store, String prefix, String after, Random random) {
+    private static List<String> pages(MemoryStore store, String prefix, String after, Random random) {
         List<String> keys = new ArrayList<>();
         String cursor = after;
         do {
@@ -117,7 +117,7 @@ class KeyListTest {
         ListedKey before = page(store, "", null, 1, 1).keys().get(0);
         store.put(typed);
         ListedKey after = page(store, "", null, 1, 1).keys().get(0);
-        Store other = new Store(2, StorageRig.settings().memory());
+        MemoryStore other = new MemoryStore(2, StorageRig.settings().memory());
         other.put(Versions.first("another actor first", "b", 1, "x"));
         other.put(typed);
 
@@ -160,7 +160,7 @@ class KeyListTest {
                 .containsExactly(NOW + 1, Expiry.NEVER_MILLIS);
     }
 
-    private static KeyPage root(Store store, String after) {
+    private static KeyPage root(MemoryStore store, String after) {
         return finish(store.list("", new Directory("", "/"), after, ALL, ALL, NOW));
     }
 
@@ -195,7 +195,7 @@ class KeyListTest {
 
     @Test
     void without_an_index_a_large_subdirectory_ends_the_page_and_hides_nothing_behind_it() {
-        Store full = new Store(1, with(0));
+        MemoryStore full = new MemoryStore(1, with(0));
         for (int i = 10_000; i < 15_000; i++) {
             full.put(Versions.first("a/" + i, "a", 1, "value"));
         }
@@ -223,7 +223,7 @@ class KeyListTest {
     @Test
     void lists_what_a_sorted_map_lists_whatever_was_written_deleted_and_removed() {
         Seeds.forEach(50, (random, i) -> {
-            Store any = new Store(random.nextLong(), with(i % 2 == 0 ? ALL : random.nextInt(60_000)));
+            MemoryStore any = new MemoryStore(random.nextLong(), with(i % 2 == 0 ? ALL : random.nextInt(60_000)));
             TreeMap<byte[], String> model = new TreeMap<>(Arrays::compareUnsigned);
             for (int n = 0; n < 1_000; n++) {
                 change(any, model, key(random), random);
@@ -262,7 +262,7 @@ class KeyListTest {
     @Test
     void index_takes_memory_only_from_the_first_list_on_and_while_records_do_not_need_it() {
         int room = 2_000_000;
-        Store small = new Store(1, with(room));
+        MemoryStore small = new MemoryStore(1, with(room));
         int keys = 0;
         while (small.claimedMemory() < room / 2) {
             small.put(Versions.first("a key that is as long as its value:" + keys++, "a", 1, "v"));
@@ -281,14 +281,14 @@ class KeyListTest {
         assertThat(keys(page(small, "", null, 2, ALL)))
                 .containsExactly("a key that is as long as its value:0", "a key that is as long as its value:1");
         assertThat(small.claimedMemory()).isEqualTo(full);
-        Store unlisted = new Store(1, with(room));
+        MemoryStore unlisted = new MemoryStore(1, with(room));
         for (int i = 0; i < keys; i++) {
             unlisted.put(Versions.first("a key that is as long as its value:" + i, "a", 1, "v"));
         }
         assertThat(full).isEqualTo(unlisted.claimedMemory());
     }
 
-    private static void change(Store store, Map<byte[], String> model, String key, Random random) {
+    private static void change(MemoryStore store, Map<byte[], String> model, String key, Random random) {
         int kind = random.nextInt(4);
         if (kind < 2) {
             store.put(Versions.first(key, "a", 1, "value"));

@@ -17,11 +17,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class SectionDigestsTest {
-    private static Store store(long seed) {
-        return new Store(seed, StorageRig.settings().memory());
+    private static MemoryStore store(long seed) {
+        return new MemoryStore(seed, StorageRig.settings().memory());
     }
 
-    private static long[] digests(Store store) {
+    private static long[] digests(MemoryStore store) {
         long[] digests = store.digests();
         while (digests == null) {
             digests = store.digests();
@@ -40,7 +40,7 @@ class SectionDigestsTest {
     @Test
     void stores_that_hold_the_same_say_the_same_however_they_came_to_it() {
         Seeds.forEach(5, (random, i) -> {
-            Store one = store(random.nextLong());
+            MemoryStore one = store(random.nextLong());
             Map<String, Record> last = new HashMap<>();
             List<Record> records = records(random, 12_000);
             for (int n = 0; n < records.size(); n++) {
@@ -57,7 +57,7 @@ class SectionDigestsTest {
                     one.digests();
                 }
             }
-            Store other = store(random.nextLong());
+            MemoryStore other = store(random.nextLong());
             List<Record> shuffled = new ArrayList<>(last.values());
             Collections.shuffle(shuffled, random);
             shuffled.forEach(other::put);
@@ -69,8 +69,8 @@ class SectionDigestsTest {
     @Test
     void an_attribute_of_the_key_shows_though_the_dots_are_the_same() {
         Record bare = Versions.first("k", "node1@a", 1, "v");
-        Store one = store(1);
-        Store other = store(2);
+        MemoryStore one = store(1);
+        MemoryStore other = store(2);
         one.put(bare);
         other.put(Versions.attributed(bare, "7"));
         assertThat(digests(one)).isNotEqualTo(digests(other));
@@ -80,8 +80,8 @@ class SectionDigestsTest {
 
     @Test
     void one_record_that_differs_shows_in_its_section_alone() {
-        Store one = store(1);
-        Store other = store(2);
+        MemoryStore one = store(1);
+        MemoryStore other = store(2);
         records(new Random(3), 1_000).forEach(record -> {
             one.put(record);
             other.put(record);
@@ -99,7 +99,7 @@ class SectionDigestsTest {
 
     @Test
     void a_large_store_is_gone_through_in_several_steps() {
-        Store store = store(1);
+        MemoryStore store = store(1);
         for (int i = 0; i < 20_000; i++) {
             store.put(Versions.first("key" + i, "node1@a", 1, "v"));
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the store tells its journal, and the fingerprints of packed records. */
 class StoreJournalTest {
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
     private final Journal journal = new Journal(1 << 20, new ManualClock(), node -> {});
 
     private boolean isNoted(Runnable change) {

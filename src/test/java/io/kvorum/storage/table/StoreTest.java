@@ -33,7 +33,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StoreTest {
-    private final Store store = new Store(1, StorageRig.settings().memory());
+    private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
 
     private static Record record(String key, long millis) {
         return Versions.first(key, "node1@a", millis, key + millis);
@@ -53,7 +53,8 @@ class StoreTest {
     @Test
     void what_is_held_is_what_was_put_last_and_not_removed() {
         Seeds.forEach(200, (random, i) -> {
-            Store any = new Store(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore any =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             Map<String, Record> model = new HashMap<>();
             for (int n = 0; n < 300; n++) {
                 String key = random.nextInt(3) == 0 ? RandomRecords.key(random) : "k" + random.nextInt(50);
@@ -84,7 +85,7 @@ class StoreTest {
         });
     }
 
-    private static void removeAny(Store store, Map<String, Record> model, Random random) {
+    private static void removeAny(MemoryStore store, Map<String, Record> model, Random random) {
         String key = List.copyOf(model.keySet()).get(random.nextInt(model.size()));
         assertThat(store.remove(key, store.find(key).digest())).isTrue();
         model.remove(key);
@@ -105,8 +106,10 @@ class StoreTest {
     @Test
     void two_stores_give_a_record_the_same_digest_and_no_other_record_has_it() {
         Seeds.forEach(200, (random, i) -> {
-            Store one = new Store(random.nextLong(), StorageRig.settings().memory());
-            Store other = new Store(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore one =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore other =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             List<Record> records = new ArrayList<>();
             for (int n = 0; n < 50; n++) {
                 records.add(Record.of("k" + n % 7, RandomRecords.versioned(random)));
@@ -176,8 +179,10 @@ class StoreTest {
     @Test
     void a_record_that_was_read_back_is_held_as_one_that_was_put_and_never_takes_another_s_place() {
         Seeds.forEach(200, (random, i) -> {
-            Store any = new Store(random.nextLong(), StorageRig.settings().memory());
-            Store model = new Store(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore any =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore model =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             PlainLine line = new PlainLine();
             for (int n = 0; n < 100; n++) {
                 Record record = RandomRecords.plain(random, "k" + random.nextInt(60));
@@ -203,7 +208,8 @@ class StoreTest {
             Versioned one = RandomRecords.versioned(random);
             Versioned other = RandomRecords.versioned(random);
             Versioned joined = one.merge(other, ConflictPolicy.SIBLINGS);
-            Store any = new Store(random.nextLong(), StorageRig.settings().memory());
+            MemoryStore any =
+                    new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             for (Versioned next : List.of(one, other, one)) {
                 any.merge(Record.of("k", next), ConflictPolicy.SIBLINGS);
             }
@@ -238,7 +244,7 @@ class StoreTest {
         PlainLineBuffer lines = new PlainLineBuffer();
         Coverage kinds = new Coverage();
         Seeds.forEach(200, (random, round) -> {
-            Store some = new Store(round, StorageRig.settings().memory());
+            MemoryStore some = new MemoryStore(round, StorageRig.settings().memory());
             Map<String, String> put = new HashMap<>();
             for (int i = random.nextInt(20); i >= 0; i--) {
                 boolean plain = random.nextBoolean();

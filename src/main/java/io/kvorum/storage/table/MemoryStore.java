@@ -1,0 +1,381 @@
+package io.kvorum.storage.table;
+
+import io.kvorum.failure.Invariant;
+import io.kvorum.request.Directory;
+import io.kvorum.storage.journal.Fingerprint;
+import io.kvorum.storage.journal.Journal;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.PlainLine;
+import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
+import io.kvorum.version.ReservedKeys;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** A store that holds every record in memory, packed. */
+public final class MemoryStore implements Store, RecordMemory {
+    /** What a key takes of the table at most, beside its record: an entry in a table that has just doubled. */
+    private static final int ENTRY_BYTES = 22;
+
+    private final long seed;
+    private final MemorySettings settings;
+    private final KeyTable table;
+    private final KeyList keys;
+    private final Packer packer = new Packer();
+    private final SectionDigests digests = new SectionDigests(packer::hashOfDots);
+    private final EndedRecords ended = new EndedRecords(EndedRecords::neededUntil);
+    private final EndedRecords reservedValues = new EndedRecords(EndedRecords::reservedValueExpires);
+    private final EndedRecords reservedKeys = new EndedRecords(this::unusedSince);
+    /** All written by the one thread, read by scrapes of the metrics. */
+    private volatile int liveKeys;
+
+    private volatile long memory;
+    private volatile long heapMemory;
+    private volatile long largeMemory;
+    private volatile long claimed;
+    private volatile boolean hasLeftHeap;
+
+    /** Changes so far: by it a record that was found knows that others may have taken its place. */
+    private long changes;
+
+    private long removedBytes;
+    private long removedMemory;
+
+    /** False while no key ever had attributes, of which a promise is one: then nobody has to look for reserved keys. */
+    private boolean mayHoldReserved;
+    /** Null until somebody follows keys. */
+    private Journal journal;
+
+    /** @param seed of the hash of keys: a snapshot is read back fastest into a store of the seed of the one it was taken of */
+    public MemoryStore(long seed, MemorySettings memory) {
+        this.seed = seed;
+        settings = memory;
+        table = new KeyTable(seed, memory, this::changing);
+        keys = new KeyList(table, memory, packer::hashOfDots);
+    }
+
+    public long seed() {
+        return seed;
+    }
+
+    private void changing(int part, Packed before, Packed after) {
+        digests.changing(part, before, after);
+        keys.changing(part, before, after);
+        ended.changing(part, before, after);
+        if (mayHoldReserved) {
+            reservedValues.changing(part, before, after);
+            reservedKeys.changing(part, before, after);
+        }
+        if (journal != null && journal.isRecording()) {
+            String key = (after == null ? before : after).key();
+            if (journal.isRecording(key) && isNews(before, after)) {
+                journal.changed(key);
+            }
+        }
+    }
+
+    /** A tombstone is news even where there was no value: another replica may hold the one that it deletes. */
+    private boolean isNews(Packed before, Packed after) {
+        return after == null
+                ? Packed.hasValue(before.facts())
+                : packer.hashOfWrites(after) != (before == null ? 0 : packer.hashOfWrites(before));
+    }
+
+    @Override
+    public void keepJournal(Journal next) {
+        journal = next;
+    }
+
+    @Override
+    public long fingerprint(String key, long nowMillis) {
+        Packed packed = table.get(utf8(key));
+        return packed == null ? Fingerprint.NO_VALUE : packer.fingerprint(packed, nowMillis);
+    }
+
+    /** Only records without a value are unpacked, and these are small. */
+    private long unusedSince(Packed record) {
+        return Packed.hasValue(record.facts()) || !record.hasKeyAttributes()
+                ? Expiry.NEVER_MILLIS
+                : ReservedKeys.unusedSinceMillis(packer.unpack(record).versioned());
+    }
+
+    private static byte[] utf8(String key) {
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Record get(String key) {
+        Packed packed = table.get(utf8(key));
+        return packed == null ? null : packer.unpack(packed, key);
+    }
+
+    @Override
+    public StoredRecord find(String key) {
+        Packed packed = table.get(utf8(key));
+        return packed == null ? null : new Held(key, packed);
+    }
+
+    @Override
+    public void put(Record record) {
+        mayHoldReserved |= !record.versioned().attributes().isEmpty();
+        table.put(packer.pack(utf8(record.key()), record));
+        changed();
+    }
+
+    /** Puts a record that was read back, unless the key has one already; says whether it did. */
+    public boolean putIfAbsent(PlainLine line) {
+        mayHoldReserved |= line.keyAttributesFrom() < line.keyAttributesTo();
+        boolean isNew = table.putIfAbsent(packer.pack(line));
+        changed();
+        return isNew;
+    }
+
+    private void changed() {
+        changes++;
+        // A volatile field costs little to read and much to write, and most records replace one of their size.
+        if (liveKeys != table.liveKeys()) {
+            liveKeys = table.liveKeys();
+        }
+        reckon();
+    }
+
+    private void reckon() {
+        long index = keys.memory();
+        if (table.fitHeap(settings.recordBytes() - index)) {
+            hasLeftHeap = true;
+        }
+        if (heapMemory != table.recordBytesOnHeap() + index) {
+            heapMemory = table.recordBytesOnHeap() + index;
+        }
+        if (largeMemory != table.largeRecordBytes()) {
+            largeMemory = table.largeRecordBytes();
+        }
+        if (memory != table.recordBytes() + index) {
+            memory = table.recordBytes() + index;
+        }
+        if (claimed != table.claimedBytes() + index) {
+            claimed = table.claimedBytes() + index;
+        }
+    }
+
+    @Override
+    public boolean remove(String key, RecordDigest digest) {
+        byte[] utf8 = utf8(key);
+        Packed packed = table.get(utf8);
+        if (packed == null || !packer.digest(packed).equals(digest)) {
+            return false;
+        }
+        removedBytes += packed.lineLength();
+        removedMemory += settings.claimedBytes(packed.length()) + ENTRY_BYTES;
+        table.remove(utf8);
+        changed();
+        return true;
+    }
+
+    @Override
+    public void putAll(List<Record> records) {
+        for (Record record : records) {
+            put(record);
+        }
+    }
+
+    @Override
+    public Prefetcher prefetcher() {
+        return Prefetcher.NONE;
+    }
+
+    @Override
+    public RecordMemory recordMemory() {
+        return this;
+    }
+
+    @Override
+    public int liveKeys() {
+        return liveKeys;
+    }
+
+    @Override
+    public long memory() {
+        return memory;
+    }
+
+    @Override
+    public long heapMemory() {
+        return heapMemory;
+    }
+
+    @Override
+    public boolean hasLeftHeap() {
+        return hasLeftHeap;
+    }
+
+    @Override
+    public long memoryLimit() {
+        long large = largeMemory;
+        double small = Math.max(0, memory - large);
+        double offHeap = large == 0 ? settings.offHeapBytes() : small / large * settings.recordBytes();
+        return settings.recordBytes() + Math.min(settings.offHeapBytes(), (long) offHeap);
+    }
+
+    @Override
+    public long claimedMemory() {
+        return claimed;
+    }
+
+    @Override
+    public Walk walk(Selection selection) {
+        boolean isEmpty = selection.reservedOnly() && !mayHoldReserved;
+        return Walk.over(isEmpty ? Collections.emptyIterator() : records(), selection);
+    }
+
+    @Override
+    public long removedBytes() {
+        return removedBytes;
+    }
+
+    @Override
+    public long removedMemory() {
+        return removedMemory;
+    }
+
+    @Override
+    public int size() {
+        return table.size();
+    }
+
+    @Override
+    public long bytes() {
+        return table.lineBytes();
+    }
+
+    @Override
+    public long[] digests() {
+        return digests.next(table);
+    }
+
+    /** A list without a directory. */
+    public Supplier<KeyPage> list(String prefix, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
+        return list(prefix, null, afterOrNull, maxKeys, maxBytes, nowMillis);
+    }
+
+    @Override
+    public Supplier<KeyPage> list(
+            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
+        Supplier<KeyPage> list = keys.list(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
+        return () -> {
+            KeyPage page = list.get();
+            reckon();
+            return page;
+        };
+    }
+
+    @Override
+    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
+        EndedRecords index =
+                switch (kind) {
+                    case RECORDS -> ended;
+                    case RESERVED_VALUES -> reservedValues;
+                    case RESERVED_KEYS -> reservedKeys;
+                };
+        int from = cursor == null ? 0 : Integer.parseInt(cursor);
+        int next = index.next(table, from, untilMillis, packed -> action.test(new Held(packed.key(), packed)));
+        return next == KeyTable.PARTS ? null : Integer.toString(next);
+    }
+
+    /** All records, packed; tolerates changes while it is walked, and then may or may not show them. */
+    public Iterator<Packed> packed() {
+        return table.iterator();
+    }
+
+    /** Puts the lines of packed records in place of other lines; on any thread that they were handed to. */
+    public void lines(List<Packed> packed, PlainLineBuffer lines) {
+        lines.clear();
+        for (Packed one : packed) {
+            if (!packer.addLine(one, lines)) {
+                lines.line(packer.unpack(one).line());
+            }
+        }
+    }
+
+    /** All records; tolerates changes like {@link #packed}. */
+    public Iterator<StoredRecord> records() {
+        Iterator<Packed> packed = packed();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return packed.hasNext();
+            }
+
+            @Override
+            public StoredRecord next() {
+                Packed next = packed.next();
+                return new Held(next.key(), next);
+            }
+        };
+    }
+
+    private final class Held implements StoredRecord {
+        private final String key;
+        private final Packed packed;
+        private final long asOf = changes;
+
+        Held(String key, Packed packed) {
+            this.key = key;
+            this.packed = packed;
+        }
+
+        private Packed packed() {
+            Invariant.check(asOf == changes, "a record read before the next change", key);
+            return packed;
+        }
+
+        @Override
+        public String key() {
+            return key;
+        }
+
+        @Override
+        public byte[] line() {
+            return record().line();
+        }
+
+        @Override
+        public int length() {
+            return packed().lineLength();
+        }
+
+        @Override
+        public boolean hasValueAt(long millis) {
+            long facts = packed().facts();
+            return Packed.hasValue(facts)
+                    && (!Packed.ends(facts)
+                            || !record().versioned().shownAt(millis).values().isEmpty());
+        }
+
+        @Override
+        public HybridTimestamp timestamp() {
+            return Packer.timestamp(packed());
+        }
+
+        @Override
+        public boolean isReserved() {
+            return packed().hasKeyAttributes() && StoredRecord.super.isReserved();
+        }
+
+        @Override
+        public RecordDigest digest() {
+            return packer.digest(packed());
+        }
+
+        @Override
+        public Record record() {
+            return packer.unpack(packed(), key);
+        }
+    }
+}
