@@ -29,6 +29,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -118,6 +119,11 @@ public final class StorageService {
     /** Whether it holds no record at all. */
     public boolean isEmpty() {
         return engine.recordCount() == 0;
+    }
+
+    /** The way in for questions when this service runs on a thread of its own; see {@link StorageQueue}. */
+    public StorageQueue queue(Executor storeThread, long maxBytes, long maxWaitMillis) {
+        return new StorageQueue(this::handle, prefetcher, storeThread, clock, maxBytes, maxWaitMillis);
     }
 
     private HandlerTable handlers() {

@@ -4,6 +4,7 @@ import io.kvorum.port.Background;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,12 +24,26 @@ public final class DiskThread implements Background, AutoCloseable {
      * @param loop runs a callback on the owner's event loop, in the order given
      */
     public DiskThread(String name, Consumer<Runnable> loop) {
+        this(name, 1, loop);
+    }
+
+    private DiskThread(String name, int threads, Consumer<Runnable> loop) {
         this.loop = Objects.requireNonNull(loop, "loop");
-        this.executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+        this.executor = new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+    }
+
+    /** Several threads that share the work, which may therefore end in any order. */
+    public static DiskThread pool(String name, int threads, Consumer<Runnable> loop) {
+        return new DiskThread(name, threads, loop);
+    }
+
+    static ThreadFactory daemons(String name) {
+        return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
-        });
+        };
     }
 
     @Override
