@@ -247,7 +247,7 @@ public final class Packer {
     }
 
     /** Tells apart records that have seen other writes, or lost a value. Unlike {@link #hashOfDots}, no promise changes it. */
-    long hashOfWrites(Packed packed) {
+    public long hashOfWrites(Packed packed) {
         PackedReader in = packed.content();
         in.skip();
         long hash = Packed.hasValue(in.number()) ? 1 : 0;
@@ -263,7 +263,7 @@ public final class Packer {
     }
 
     /** The {@link Fingerprint} of the record as it is shown at this time; reads no value. */
-    long fingerprint(Packed packed, long nowMillis) {
+    public long fingerprint(Packed packed, long nowMillis) {
         PackedReader in = packed.content();
         in.skip();
         in.number();

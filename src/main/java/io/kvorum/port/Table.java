@@ -1,0 +1,66 @@
+package io.kvorum.port;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Rows on disk, sorted by the unsigned bytes of their keys. Calls block, so no event loop makes them. One thread at a time applies
+ * batches; any thread may do the rest.
+ *
+ * <p>A crash keeps a prefix of the batches, and at least those before the last {@link #flush}. Damage is reported as a {@link
+ * DamagedTableException}, never as a missing row.
+ */
+public interface Table {
+
+    /** The row's value, null when there is no such row. */
+    byte[] get(byte[] key) throws IOException;
+
+    /** Whether {@link #get} would answer without reading the disk. Only a hint. */
+    boolean isCached(byte[] key);
+
+    /**
+     * Shows rows in order, until the visitor has had enough.
+     *
+     * @param from inclusive
+     * @param to exclusive
+     * @return where to go on, which is {@link #after} the last row shown; null when the rows ended before the visitor had enough
+     */
+    byte[] scan(byte[] from, byte[] to, RowVisitor rows) throws IOException;
+
+    /**
+     * Changes all these rows in their order, or none.
+     *
+     * @throws DiskFullException when nothing was changed for lack of room
+     */
+    void apply(List<Row> batch) throws IOException;
+
+    /** Makes all batches so far durable. It may take seconds, and batches may be applied meanwhile. */
+    void flush() throws IOException;
+
+    /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
+    boolean isBehind();
+
+    /** The free space that flushes and compactions may need for a while. Cheap. */
+    long workingBytes();
+
+    /** The smallest key behind this one. */
+    static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    /**
+     * A change of one row.
+     *
+     * @param value null removes the row
+     */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+    record Row(byte[] key, byte[] value) {}
+
+    /** Sees the rows of a scan. It may keep the arrays and read the table, but changes neither. */
+    @FunctionalInterface
+    interface RowVisitor {
+        /** Returns whether it wants more rows. */
+        boolean visit(byte[] key, byte[] value) throws IOException;
+    }
+}

@@ -1,0 +1,76 @@
+package io.kvorum.port;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The {@link Table}s of a data directory, numbered from 1. There is more than one only while a start copies records. Calls block.
+ * Whoever made this object closes the tables.
+ */
+public interface Tables {
+
+    /** Of a directory that cannot have any. */
+    Tables NONE = new Tables() {
+        @Override
+        public List<Long> list() {
+            return List.of();
+        }
+
+        @Override
+        public Table create(long number) throws IOException {
+            throw missing(number);
+        }
+
+        @Override
+        public Table open(long number) throws IOException {
+            throw missing(number);
+        }
+
+        @Override
+        public void delete(long number) throws IOException {
+            throw missing(number);
+        }
+
+        @Override
+        public void setAside(long number, String ending) throws IOException {
+            throw missing(number);
+        }
+
+        private IOException missing(long number) {
+            return new IOException("This directory cannot hold " + name(number));
+        }
+    };
+
+    /** The table's name in the data directory. */
+    static String name(long number) {
+        return "table-" + number;
+    }
+
+    /** The numbers of the tables among these names, ascending. */
+    static List<Long> numbers(Stream<String> names) {
+        return names.filter(name -> name.matches("table-[1-9][0-9]{0,17}"))
+                .map(name -> Long.valueOf(name.substring(name.indexOf('-') + 1)))
+                .sorted()
+                .toList();
+    }
+
+    /** The numbers of all tables, ascending. */
+    List<Long> list() throws IOException;
+
+    /** Makes an empty table under an unused number. The name is durable after {@link Disk#syncDirectory}. */
+    Table create(long number) throws IOException;
+
+    /**
+     * Opens a table that is not open.
+     *
+     * @throws DamagedTableException also when it is missing
+     */
+    Table open(long number) throws IOException;
+
+    /** Closes and deletes a table. A crash may leave any part of it. */
+    void delete(long number) throws IOException;
+
+    /** Closes a table and keeps its files under a name with this ending, which {@link #list} ignores. */
+    void setAside(long number, String ending) throws IOException;
+}

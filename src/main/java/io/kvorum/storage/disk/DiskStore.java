@@ -1,0 +1,355 @@
+package io.kvorum.storage.disk;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Background;
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.DiskFullException;
+import io.kvorum.port.Table;
+import io.kvorum.port.Tables;
+import io.kvorum.request.Directory;
+import io.kvorum.storage.journal.Fingerprint;
+import io.kvorum.storage.journal.Journal;
+import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.Packed;
+import io.kvorum.storage.table.Packer;
+import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.storage.table.RecordMemory;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.storage.table.Walk;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * A store that keeps its records in a {@link Table}, as {@link Rows} describes. Hashes and digests come from the same {@link Packer}
+ * as in memory, so nodes of both engines can compare their records.
+ */
+public final class DiskStore implements Store {
+    private final long number;
+    private final OverlayTable table;
+    private final Summary summary;
+    private final Packer packer = new Packer();
+    private final TableDigests digests = new TableDigests();
+    private final TablePrefetcher prefetcher;
+    private Function<IOException, RuntimeException> failed = UncheckedIOException::new;
+    private long removedBytes;
+    /** Null until somebody follows keys. */
+    private Journal journal;
+
+    private interface TableCall<T> {
+        T call() throws IOException;
+    }
+
+    private DiskStore(long number, Table table, Summary summary, Background readers) {
+        this.number = number;
+        this.table = new OverlayTable(table);
+        this.summary = summary;
+        this.prefetcher = new TablePrefetcher(this.table, digests, readers);
+    }
+
+    /**
+     * A store in an empty table.
+     *
+     * @param number of the table
+     * @param actor see {@link #actorCounter}
+     * @param readers prefetch, in any order
+     */
+    public static DiskStore create(long number, Table table, String actor, Background readers) {
+        return new DiskStore(number, table, new Summary(actor), readers);
+    }
+
+    /**
+     * The same in a table that has had a checkpoint.
+     *
+     * @param firstSegment of the last checkpoint
+     * @throws DamagedTableException when the table is older than that
+     */
+    public static DiskStore open(long number, Table table, String actor, Background readers, long firstSegment)
+            throws IOException {
+        Summary summary = Summary.read(table, actor);
+        if (summary.checkpoint() < firstSegment) {
+            throw new DamagedTableException(
+                    "it is older than the other files: it needs the log from segment " + summary.checkpoint()
+                            + " on, which begins with segment " + firstSegment,
+                    null);
+        }
+        return new DiskStore(number, table, summary, readers);
+    }
+
+    /** Sets who hears that the table failed, and says what the failing call throws. Until then that is an {@link UncheckedIOException}. */
+    public void onFailure(Function<IOException, RuntimeException> handler) {
+        failed = handler;
+    }
+
+    private <T> T call(TableCall<T> call) {
+        try {
+            return call.call();
+        } catch (IOException e) {
+            throw failed.apply(e);
+        }
+    }
+
+    @Override
+    public Record get(String key) {
+        return call(() -> {
+            byte[] line = table.get(Rows.record(key));
+            return line == null ? null : Rows.decode(key, line);
+        });
+    }
+
+    @Override
+    public StoredRecord find(String key) {
+        Record record = get(key);
+        return record == null ? null : new Held(record);
+    }
+
+    @Override
+    public void put(Record record) {
+        putAll(List.of(record));
+    }
+
+    @Override
+    public void putAll(List<Record> records) {
+        Map<String, Record> latest = new HashMap<>();
+        List<Table.Row> batch = new ArrayList<>();
+        for (Record record : records) {
+            Record inBatch = latest.put(record.key(), record);
+            change(record.key(), inBatch != null ? inBatch : get(record.key()), record, batch);
+        }
+        apply(batch);
+    }
+
+    /** @throws KvorumException DISK_FULL while the table {@link #isFull}: each removal would take memory */
+    @Override
+    public boolean remove(String key, RecordDigest digest) {
+        StoredRecord held = find(key);
+        if (held == null || !held.digest().equals(digest)) {
+            return false;
+        }
+        if (isFull()) {
+            throw new KvorumException(FailureCode.DISK_FULL, "The disk has no room to remove a record");
+        }
+        List<Table.Row> batch = new ArrayList<>();
+        change(key, held.record(), null, batch);
+        apply(batch);
+        removedBytes += held.length();
+        return true;
+    }
+
+    private void change(String key, Record before, Record after, List<Table.Row> batch) {
+        long hash = hashOfDots(after);
+        Rows.change(key, before, after, hash, batch);
+        summary.changing(before, after);
+        digests.changing(key, hashOfDots(before) ^ hash);
+        if (journal != null && journal.isRecording(key) && isNews(before, after)) {
+            journal.changed(key);
+        }
+    }
+
+    /** A tombstone is news even where there was no value: another replica may hold the one that it deletes. */
+    private boolean isNews(Record before, Record after) {
+        return after == null
+                ? Summary.hasValue(before)
+                : packer.hashOfWrites(pack(after)) != (before == null ? 0 : packer.hashOfWrites(pack(before)));
+    }
+
+    private void apply(List<Table.Row> batch) {
+        batch.add(summary.row());
+        try {
+            table.apply(batch);
+        } catch (IOException e) {
+            throw failed.apply(e);
+        }
+    }
+
+    private Packed pack(Record record) {
+        return packer.pack(record.key().getBytes(StandardCharsets.UTF_8), record);
+    }
+
+    private long hashOfDots(Record recordOrNull) {
+        return recordOrNull == null ? 0 : packer.hashOfDots(pack(recordOrNull));
+    }
+
+    @Override
+    public void keepJournal(Journal next) {
+        journal = next;
+    }
+
+    @Override
+    public long fingerprint(String key, long nowMillis) {
+        Record record = get(key);
+        return record == null ? Fingerprint.NO_VALUE : packer.fingerprint(pack(record), nowMillis);
+    }
+
+    @Override
+    public long[] digests() {
+        return call(() -> digests.next(table));
+    }
+
+    @Override
+    public Supplier<KeyPage> list(
+            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
+        Listing listing = new Listing(directoryOrNull, maxKeys, maxBytes, nowMillis);
+        KeyPage page = call(() -> listing.read(table, prefix, afterOrNull)).page(this::hashOfDots);
+        return () -> page;
+    }
+
+    @Override
+    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
+        return call(() -> new Slice(table).ended(kind, cursor, untilMillis, decoding(action)));
+    }
+
+    private Slice.Lines decoding(Predicate<StoredRecord> action) {
+        return (key, line) -> action.test(new Held(Rows.decode(key, line)));
+    }
+
+    @Override
+    public Walk walk(Selection selection) {
+        return new Walk() {
+            private byte[] cursor;
+
+            @Override
+            public boolean next(long nowMillis, Predicate<StoredRecord> action) {
+                Slice.Lines lines = decoding(record -> !selection.includes(record, nowMillis) || action.test(record));
+                cursor = call(() -> new Slice(table).selected(selection, cursor, lines));
+                return cursor != null;
+            }
+
+            @Override
+            public void prefetch(Runnable then) {
+                byte[] from = cursor;
+                prefetcher.run(() -> new Slice(table).selected(selection, from, Slice.Lines.IGNORED), then);
+            }
+        };
+    }
+
+    @Override
+    public Prefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    @Override
+    public int liveKeys() {
+        return (int) Math.min(Integer.MAX_VALUE, summary.liveKeys());
+    }
+
+    @Override
+    public int size() {
+        return (int) Math.min(Integer.MAX_VALUE, summary.records());
+    }
+
+    @Override
+    public long bytes() {
+        return summary.lineBytes();
+    }
+
+    @Override
+    public long removedBytes() {
+        return removedBytes;
+    }
+
+    @Override
+    public RecordMemory recordMemory() {
+        return RecordMemory.NONE;
+    }
+
+    /** The number of its table. */
+    public long number() {
+        return number;
+    }
+
+    /** Its table, with the rows that wait for room. */
+    public Table table() {
+        return table;
+    }
+
+    /** The highest timestamp that it ever held. */
+    public HybridTimestamp maxTimestamp() {
+        return summary.maxTimestamp();
+    }
+
+    /** The highest counter of its actor in any record that was put while it had that actor. */
+    public long actorCounter() {
+        return summary.counter();
+    }
+
+    /** Whether committed records wait in memory because the table had no room for them. */
+    public boolean isFull() {
+        return table.hasRefusedRows();
+    }
+
+    /** Offers those records to the table again; says whether it has them all now. */
+    public boolean retry() throws IOException {
+        return table.retry();
+    }
+
+    /**
+     * Notes that the table holds everything before this segment of the log. A flush that begins after this call makes that durable.
+     *
+     * @throws DiskFullException when it does not hold everything
+     */
+    public void markCheckpoint(long firstSegment) throws IOException {
+        summary.markCheckpoint(firstSegment);
+        table.apply(List.of(summary.row()));
+        if (!table.retry()) {
+            throw new DiskFullException("The disk has no room for " + Tables.name(number), null);
+        }
+    }
+
+    private final class Held implements StoredRecord {
+        private final Record record;
+
+        Held(Record record) {
+            this.record = record;
+        }
+
+        @Override
+        public String key() {
+            return record.key();
+        }
+
+        @Override
+        public byte[] line() {
+            return record.line();
+        }
+
+        @Override
+        public int length() {
+            return record.line().length;
+        }
+
+        @Override
+        public boolean hasValueAt(long millis) {
+            return !record.versioned().shownAt(millis).values().isEmpty();
+        }
+
+        @Override
+        public HybridTimestamp timestamp() {
+            return record.versioned().maxTimestamp();
+        }
+
+        @Override
+        public RecordDigest digest() {
+            return packer.digest(pack(record));
+        }
+
+        @Override
+        public Record record() {
+            return record;
+        }
+    }
+}

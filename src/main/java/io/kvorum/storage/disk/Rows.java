@@ -1,0 +1,187 @@
+package io.kvorum.storage.disk;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.Sections;
+import io.kvorum.storage.table.Ended;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordCodec;
+import io.kvorum.version.ReservedKeys;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Versioned;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The rows of a table. They are part of the data directory's format. Numbers are big-endian, and keys are UTF-8.
+ *
+ * <pre>
+ * r key                   the record's line
+ * h ring position, key    the hash of its dots
+ * e kind, time, key       nothing; the kinds are those of {@link Ended}, and tombstones
+ * l key                   nothing; the key has a value, so lists need not read tombstones
+ * p key                   nothing; the key has a promise
+ * m                       the {@link Summary}
+ * s                       where the {@link Scrub} goes on
+ * </pre>
+ */
+final class Rows {
+    static final byte[] FIRST = {};
+    static final byte[] RECORDS = {'r'};
+    static final byte[] LIVE = {'l'};
+    static final byte[] HASHES = {'h'};
+    static final byte[] RESERVED = {'p'};
+    static final byte[] SUMMARY = {'m'};
+    static final byte[] SCRUB = {'s'};
+    static final byte TOMBSTONES = 't';
+
+    private static final byte[] NOTHING = {};
+    private static final int HASH_HEAD = 1 + Integer.BYTES;
+    private static final int TIME_HEAD = 2 + Long.BYTES;
+    private static final long SECTION_WIDTH = KeyHash.POSITIONS / Sections.COUNT;
+
+    private Rows() {}
+
+    static byte[] record(String key) {
+        return join(RECORDS, key);
+    }
+
+    static byte[] live(String key) {
+        return join(LIVE, key);
+    }
+
+    static boolean isRecord(byte[] row) {
+        return row[0] == RECORDS[0];
+    }
+
+    static byte[] hash(String key) {
+        return join(position(KeyHash.hash(key)), key);
+    }
+
+    /** Where the hashes of a section begin; for {@link Sections#COUNT}, where all hashes end. */
+    static byte[] section(int section) {
+        return section == Sections.COUNT ? new byte[] {'h' + 1} : position(section * SECTION_WIDTH);
+    }
+
+    static int sectionOf(byte[] hashRow) {
+        return (int) (Integer.toUnsignedLong(ByteBuffer.wrap(hashRow).getInt(1)) / SECTION_WIDTH);
+    }
+
+    private static byte[] position(long position) {
+        return ByteBuffer.allocate(HASH_HEAD).put(HASHES).putInt((int) position).array();
+    }
+
+    static byte kind(Ended kind) {
+        return switch (kind) {
+            case RECORDS -> 'r';
+            case RESERVED_VALUES -> 'v';
+            case RESERVED_KEYS -> 'k';
+        };
+    }
+
+    /** Where the rows of a kind begin that have this time. The flipped sign makes negative times sort first. */
+    static byte[] time(byte kind, long millis) {
+        return ByteBuffer.allocate(TIME_HEAD)
+                .put((byte) 'e')
+                .put(kind)
+                .putLong(millis ^ Long.MIN_VALUE)
+                .array();
+    }
+
+    /** Where the rows end that continue this prefix with text: UTF-8 never has the byte 0xFF. */
+    static byte[] end(byte[] prefix) {
+        byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
+        end[prefix.length] = (byte) 0xFF;
+        return end;
+    }
+
+    private static byte[] join(byte[] head, String key) {
+        byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(head.length + utf8.length)
+                .put(head)
+                .put(utf8)
+                .array();
+    }
+
+    /** The key of the record that a row belongs to. */
+    static String keyOf(byte[] row) {
+        int head =
+                switch (row[0]) {
+                    case 'h' -> HASH_HEAD;
+                    case 'e' -> TIME_HEAD;
+                    default -> 1;
+                };
+        return new String(row, head, row.length - head, StandardCharsets.UTF_8);
+    }
+
+    /** Adds the rows that turn one state of a key into another; null stands for no record. */
+    static void change(String key, Record before, Record after, long hashOfDots, List<Table.Row> batch) {
+        batch.add(new Table.Row(record(key), after == null ? null : after.line()));
+        batch.add(new Table.Row(
+                hash(key),
+                after == null
+                        ? null
+                        : ByteBuffer.allocate(Long.BYTES).putLong(hashOfDots).array()));
+        List<byte[]> added = indexRows(after);
+        for (byte[] old : indexRows(before)) {
+            if (!added.removeIf(row -> Arrays.equals(row, old))) {
+                batch.add(new Table.Row(old, null));
+            }
+        }
+        added.forEach(row -> batch.add(new Table.Row(row, NOTHING)));
+    }
+
+    private static List<byte[]> indexRows(Record recordOrNull) {
+        List<byte[]> rows = new ArrayList<>();
+        if (recordOrNull == null) {
+            return rows;
+        }
+        String key = recordOrNull.key();
+        Versioned state = recordOrNull.versioned();
+        if (!state.values().isEmpty()) {
+            rows.add(live(key));
+        }
+        addTimed(kind(Ended.RECORDS), state.neededUntilMillis(), key, rows);
+        // A value that expires becomes a tombstone without another write.
+        if (state.shownAt(Expiry.NEVER_MILLIS - 1).values().isEmpty()) {
+            addTimed(TOMBSTONES, state.maxTimestamp().millis(), key, rows);
+        }
+        if (state.isReserved()) {
+            rows.add(join(RESERVED, key));
+            addTimed(kind(Ended.RESERVED_KEYS), ReservedKeys.unusedSinceMillis(state), key, rows);
+            if (!state.values().isEmpty()) {
+                long expires = state.siblings().stream()
+                        .mapToLong(Sibling::expiresMillis)
+                        .max()
+                        .orElseThrow();
+                addTimed(kind(Ended.RESERVED_VALUES), expires, key, rows);
+            }
+        }
+        return rows;
+    }
+
+    private static void addTimed(byte kind, long millis, String key, List<byte[]> rows) {
+        if (millis != Expiry.NEVER_MILLIS) {
+            rows.add(join(time(kind, millis), key));
+        }
+    }
+
+    /** The record in the row of this key. */
+    static Record decode(String key, byte[] line) throws DamagedTableException {
+        try {
+            Record record = RecordCodec.decode(line);
+            if (!record.key().equals(key)) {
+                throw new DamagedTableException("a row holds the record of another key", null);
+            }
+            return record;
+        } catch (MalformedRecordException e) {
+            throw new DamagedTableException("a record cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

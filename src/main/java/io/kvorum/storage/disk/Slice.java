@@ -1,0 +1,110 @@
+package io.kvorum.storage.disk;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.ring.SectionKeys;
+import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Walk;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.function.Predicate;
+
+/** One bounded piece of a scan. It only reads the table, so a reader thread can rehearse what the store's thread is going to read. */
+final class Slice {
+    static final int MAX_ROWS = Walk.SLICE_LOOKED_AT;
+    static final int MAX_BYTES = 1 << 20;
+    /** A seek may read a block of the disk, which holds about so many rows. */
+    private static final int ROWS_PER_SEEK = 16;
+
+    private final Table table;
+    private int rows;
+    private long bytes;
+
+    /** Sees the lines of records. */
+    interface Lines {
+        /** For a prefetch. */
+        Lines IGNORED = (key, line) -> true;
+
+        /** Returns whether it wants more. */
+        boolean visit(String key, byte[] line) throws IOException;
+    }
+
+    Slice(Table table) {
+        this.table = table;
+    }
+
+    boolean hasRoom() {
+        return rows < MAX_ROWS && bytes < MAX_BYTES;
+    }
+
+    /** As {@link Table#scan}, but it also stops when the slice is full. */
+    byte[] rows(byte[] from, byte[] to, Table.RowVisitor visitor) throws IOException {
+        rows += ROWS_PER_SEEK;
+        return table.scan(from, to, (row, value) -> {
+            rows++;
+            bytes += row.length + value.length;
+            return visitor.visit(row, value) && hasRoom();
+        });
+    }
+
+    /** Shows the wanted records among these rows, or those that these index rows name. */
+    byte[] records(byte[] from, byte[] to, Predicate<String> wanted, Lines lines) throws IOException {
+        return rows(from, to, (row, value) -> {
+            String key = Rows.keyOf(row);
+            return !wanted.test(key) || lines.visit(key, Rows.isRecord(row) ? value : lookUp(row, key));
+        });
+    }
+
+    /** During a prefetch the record may just have been removed. That ends the prefetch early, and does no other harm. */
+    private byte[] lookUp(byte[] indexRow, String key) throws IOException {
+        byte[] line = table.get(Rows.record(key));
+        if (line == null) {
+            throw new DamagedTableException("an index names a record that is missing", null);
+        }
+        // Live keys come in the order of the records, so their lookups share blocks.
+        rows += indexRow[0] == Rows.LIVE[0] ? 0 : ROWS_PER_SEEK;
+        bytes += line.length;
+        return line;
+    }
+
+    /** Shows candidates for a selection, by the index that fits it. The cursor is null at first, and the result at the end. */
+    byte[] selected(Selection selection, byte[] cursor, Lines lines) throws IOException {
+        byte[] from = Rows.RECORDS;
+        byte[] to = Rows.end(Rows.RECORDS);
+        if (selection.reservedOnly()) {
+            from = Rows.RESERVED;
+            to = Rows.end(Rows.RESERVED);
+        } else if (selection.deletedBefore() != 0) {
+            from = Rows.time(Rows.TOMBSTONES, Long.MIN_VALUE);
+            to = Rows.time(Rows.TOMBSTONES, selection.deletedBefore());
+        } else if (selection.keys() instanceof SectionKeys keys) {
+            return inSections(keys, cursor == null ? Rows.section(0) : cursor, lines);
+        }
+        return records(cursor == null ? from : cursor, to, selection.keys(), lines);
+    }
+
+    private byte[] inSections(SectionKeys keys, byte[] cursor, Lines lines) throws IOException {
+        int current = Rows.sectionOf(cursor);
+        int first = keys.sections().nextSetBit(current);
+        while (first >= 0) {
+            byte[] from = first == current ? cursor : Rows.section(first);
+            int end = keys.sections().nextClearBit(first);
+            byte[] stopped = hasRoom() ? records(from, Rows.section(end), keys, lines) : from;
+            if (stopped != null) {
+                return stopped;
+            }
+            first = keys.sections().nextSetBit(end);
+        }
+        return null;
+    }
+
+    /** See {@link io.kvorum.storage.table.Store#ended}. */
+    String ended(Ended kind, String cursor, long untilMillis, Lines lines) throws IOException {
+        byte[] from = cursor == null
+                ? Rows.time(Rows.kind(kind), Long.MIN_VALUE)
+                : HexFormat.of().parseHex(cursor);
+        byte[] next = records(from, Rows.end(Rows.time(Rows.kind(kind), untilMillis)), key -> true, lines);
+        return next == null ? null : HexFormat.of().formatHex(next);
+    }
+}

@@ -1,0 +1,111 @@
+package io.kvorum.storage.disk;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What a start must know of all records without reading them. Each batch writes it anew. Changed on the store's thread. */
+final class Summary {
+    private static final byte FORMAT = 1;
+    private static final int HEAD = 1 + 6 * Long.BYTES;
+
+    private final String actor;
+    private final byte[] actorBytes;
+    private final AtomicLong liveKeys = new AtomicLong();
+    private long records;
+    private long lineBytes;
+    private HybridTimestamp maxTimestamp = HybridTimestamp.ZERO;
+    private long checkpoint;
+    private long counter;
+
+    /** @param actor whose highest counter is kept */
+    Summary(String actor) {
+        this.actor = actor;
+        this.actorBytes = actor.getBytes(StandardCharsets.UTF_8);
+    }
+
+    static Summary read(Table table, String actor) throws IOException {
+        byte[] row = table.get(Rows.SUMMARY);
+        if (row == null || row.length < HEAD || row[0] != FORMAT) {
+            throw new DamagedTableException("its summary is missing or malformed", null);
+        }
+        ByteBuffer in = ByteBuffer.wrap(row).position(1);
+        Summary summary = new Summary(actor);
+        summary.liveKeys.set(in.getLong());
+        summary.records = in.getLong();
+        summary.lineBytes = in.getLong();
+        summary.maxTimestamp = new HybridTimestamp(in.getLong());
+        summary.checkpoint = in.getLong();
+        long counter = in.getLong();
+        summary.counter = in.equals(ByteBuffer.wrap(summary.actorBytes)) ? counter : 0;
+        return summary;
+    }
+
+    Table.Row row() {
+        return new Table.Row(
+                Rows.SUMMARY,
+                ByteBuffer.allocate(HEAD + actorBytes.length)
+                        .put(FORMAT)
+                        .putLong(liveKeys.get())
+                        .putLong(records)
+                        .putLong(lineBytes)
+                        .putLong(maxTimestamp.packed())
+                        .putLong(checkpoint)
+                        .putLong(counter)
+                        .put(actorBytes)
+                        .array());
+    }
+
+    /** Null stands for no record. */
+    void changing(Record before, Record after) {
+        liveKeys.addAndGet((hasValue(after) ? 1 : 0) - (hasValue(before) ? 1 : 0));
+        if (before != null) {
+            records--;
+            lineBytes -= before.line().length;
+        }
+        if (after != null) {
+            records++;
+            lineBytes += after.line().length;
+            maxTimestamp = maxTimestamp.max(after.versioned().maxTimestamp());
+            counter = Math.max(counter, after.versioned().context().get(actor));
+        }
+    }
+
+    static boolean hasValue(Record recordOrNull) {
+        return recordOrNull != null && !recordOrNull.versioned().values().isEmpty();
+    }
+
+    void markCheckpoint(long firstSegment) {
+        checkpoint = firstSegment;
+    }
+
+    long checkpoint() {
+        return checkpoint;
+    }
+
+    /** Callable from any thread. */
+    long liveKeys() {
+        return liveKeys.get();
+    }
+
+    long records() {
+        return records;
+    }
+
+    long lineBytes() {
+        return lineBytes;
+    }
+
+    HybridTimestamp maxTimestamp() {
+        return maxTimestamp;
+    }
+
+    long counter() {
+        return counter;
+    }
+}

@@ -1,0 +1,147 @@
+package io.kvorum.storage.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.port.DiskFullException;
+import io.kvorum.ring.SectionKeys;
+import io.kvorum.ring.Sections;
+import io.kvorum.storage.StorageRig;
+import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Store;
+import io.kvorum.storage.table.Walk;
+import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.ManualBackground;
+import io.kvorum.testing.SimTable;
+import io.kvorum.testing.SimTables;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DiskStoreTest {
+    private static final int MANY = 2 * Slice.MAX_ROWS;
+
+    private final FaultyDisk disk = new FaultyDisk();
+    private final SimTables tables = new SimTables(disk, new Random(1));
+    private final ManualBackground readers = new ManualBackground();
+    private SimTable table;
+    private DiskStore store;
+
+    @BeforeEach
+    void create() throws IOException {
+        table = tables.create(1);
+        store = DiskStore.create(1, table, "a", readers);
+    }
+
+    private static List<Record> records(int count, String actor, String text) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> Versions.first("k" + i, actor, 5, text))
+                .toList();
+    }
+
+    private long rowsReadBy(Runnable reads) {
+        long before = table.rowsRead();
+        reads.run();
+        return table.rowsRead() - before;
+    }
+
+    @Test
+    void answers_as_the_memory_store_does_also_while_the_disk_is_full() throws IOException {
+        StoreContract contract = new StoreContract(store, new Random(1));
+        for (int round = 0; round < 20; round++) {
+            contract.changeAndCompare();
+            disk.limitTo(0);
+            assertThatThrownBy(table::flush).isInstanceOf(DiskFullException.class);
+            contract.changeAndCompare();
+            assertThatThrownBy(() -> store.markCheckpoint(2)).isInstanceOf(DiskFullException.class);
+            disk.limitTo(Long.MAX_VALUE);
+            assertThat(store.retry()).isTrue();
+        }
+    }
+
+    @Test
+    void digests_take_in_what_changes_while_they_are_read() {
+        Store memory = new MemoryStore(1, StorageRig.settings().memory());
+        store.putAll(records(MANY, "a", "v"));
+        assertThat(store.digests()).isNull();
+
+        store.putAll(records(MANY, "b", "w"));
+        memory.putAll(records(MANY, "b", "w"));
+
+        assertThat(StoreContract.digests(store)).isEqualTo(StoreContract.digests(memory));
+    }
+
+    @Test
+    void indexes_spare_walks_and_lists_the_records_that_they_do_not_want() {
+        store.putAll(records(1_000, "a", null));
+        store.put(Versions.first("live", "a", 5, "v"));
+        BitSet section = new BitSet();
+        section.set(Sections.of("live"));
+
+        long read = rowsReadBy(() -> {
+            assertThat(store.list("", null, null, 10, 100, 9).get().keys()).hasSize(1);
+            assertThat(StoreContract.walked(
+                            store, new Selection(new SectionKeys(section, "live"::equals), false, 0), 9))
+                    .containsExactly("live");
+            assertThat(StoreContract.walked(store, new Selection(key -> true, true, 0), 9))
+                    .isEmpty();
+            assertThat(StoreContract.walked(store, new Selection(key -> true, false, 5), 9))
+                    .isEmpty();
+        });
+
+        assertThat(read).isLessThan(10);
+    }
+
+    @Test
+    void a_slice_is_bounded_by_rows_and_bytes_although_it_shows_nothing() {
+        Selection nothing = new Selection(key -> false, false, 0);
+        store.putAll(records(MANY, "a", "v"));
+        assertThat(rowsReadBy(() -> store.walk(nothing).next(0, record -> true)))
+                .isBetween(1L, (long) Slice.MAX_ROWS);
+
+        store.putAll(records(2, "a", "v".repeat(Slice.MAX_BYTES / 2)));
+        assertThat(rowsReadBy(() -> store.walk(nothing).next(0, record -> true)))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void a_reader_makes_the_reads_of_a_slice_first_and_the_slice_shows_what_changed_since() {
+        store.putAll(records(10, "a", "old"));
+        Walk walk = store.walk(Selection.ALL);
+        List<Record> shown = new ArrayList<>();
+
+        assertThat(rowsReadBy(() -> walk.prefetch(() -> {}))).isZero();
+        assertThat(rowsReadBy(readers::runOne)).isEqualTo(10);
+        store.putAll(records(10, "b", "new"));
+        walk.next(0, record -> shown.add(record.record()));
+
+        assertThat(shown).isEqualTo(records(10, "b", "new"));
+    }
+
+    @Test
+    void a_start_knows_the_totals_from_one_row() throws IOException {
+        store.putAll(records(10, "a", "v"));
+        store.putAll(records(3, "b", null));
+        store.markCheckpoint(7);
+        table.flush();
+
+        DiskStore again = DiskStore.open(1, tables.open(1), "a", readers, 7);
+
+        assertThat(tables.latest().rowsRead()).isOne();
+        assertThat(again)
+                .extracting(
+                        Store::size, Store::liveKeys, Store::bytes, DiskStore::actorCounter, DiskStore::maxTimestamp)
+                .containsExactly(10, 7, store.bytes(), 1L, HybridTimestamp.ofMillis(5));
+        assertThat(DiskStore.open(1, tables.open(1), "c", readers, 7).actorCounter())
+                .isZero();
+    }
+}

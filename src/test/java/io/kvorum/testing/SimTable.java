@@ -1,0 +1,135 @@
+package io.kvorum.testing;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Disk;
+import io.kvorum.port.Table;
+import io.kvorum.storage.Durable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/**
+ * A table in a map, which a flush writes to one file of a {@link FaultyDisk}. So it shares the disk's crashes, lack of room, backups
+ * and flipped bits. Like RocksDB, it also flushes by itself, and refuses batches after a flush that found no room.
+ */
+public final class SimTable implements Table {
+    private final Disk disk;
+    private final String file;
+    private final Random random;
+    private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+    private Predicate<byte[]> damaged = key -> false;
+    private boolean isFull;
+    private boolean isBehind;
+    private long rowsRead;
+
+    SimTable(Disk disk, String file, Random random) {
+        this.disk = disk;
+        this.file = file;
+        this.random = random;
+    }
+
+    void load() throws IOException {
+        if (!disk.exists(file)) {
+            throw new DamagedTableException("it is missing", null);
+        }
+        try (InputStream stream = disk.read(file)) {
+            byte[] content = stream.readAllBytes();
+            ByteBuffer in = ByteBuffer.wrap(content);
+            if (in.getInt() != checksum(content)) {
+                throw new DamagedTableException("its checksum does not match", null);
+            }
+            while (in.hasRemaining()) {
+                byte[] key = new byte[in.getInt()];
+                byte[] value = new byte[in.getInt()];
+                in.get(key).get(value);
+                rows.put(key, value);
+            }
+        }
+    }
+
+    private static int checksum(byte[] content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content, Integer.BYTES, content.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+
+    /** Reads of these rows fail from now on. */
+    public void damage(Predicate<byte[]> keys) {
+        damaged = keys;
+    }
+
+    public void setBehind(boolean behind) {
+        isBehind = behind;
+    }
+
+    public long rowsRead() {
+        return rowsRead;
+    }
+
+    @Override
+    public byte[] get(byte[] key) throws IOException {
+        if (damaged.test(key)) {
+            throw new DamagedTableException("a block is damaged", null);
+        }
+        rowsRead++;
+        return rows.get(key);
+    }
+
+    @Override
+    public boolean isCached(byte[] key) {
+        return random.nextInt(3) > 0;
+    }
+
+    @Override
+    public byte[] scan(byte[] from, byte[] to, RowVisitor visitor) throws IOException {
+        for (byte[] key = rows.ceilingKey(from);
+                key != null && Arrays.compareUnsigned(key, to) < 0;
+                key = rows.higherKey(key)) {
+            if (!visitor.visit(key, get(key))) {
+                return Table.after(key);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void apply(List<Row> batch) throws IOException {
+        // A large table flushes more rarely, because each flush writes all of it.
+        if (isFull || random.nextInt(8 + rows.size() / 8) == 0) {
+            flush();
+        }
+        batch.forEach(row -> rows.compute(row.key(), (key, old) -> row.value()));
+    }
+
+    @Override
+    public void flush() throws IOException {
+        int length = rows.entrySet().stream()
+                .mapToInt(row -> 2 * Integer.BYTES + row.getKey().length + row.getValue().length)
+                .sum();
+        byte[] content = new byte[Integer.BYTES + length];
+        ByteBuffer out = ByteBuffer.wrap(content).position(Integer.BYTES);
+        rows.forEach((key, value) ->
+                out.putInt(key.length).putInt(value.length).put(key).put(value));
+        out.putInt(0, checksum(content));
+        isFull = true;
+        Durable.replace(disk, file, content);
+        isFull = false;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return isBehind;
+    }
+
+    @Override
+    public long workingBytes() {
+        return 0;
+    }
+}

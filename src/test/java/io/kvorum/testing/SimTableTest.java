@@ -1,0 +1,13 @@
+package io.kvorum.testing;
+
+import io.kvorum.port.Tables;
+import java.util.Random;
+
+class SimTableTest extends TableContract {
+    private final FaultyDisk disk = new FaultyDisk();
+
+    @Override
+    protected Tables restart() {
+        return new SimTables(disk, new Random(1));
+    }
+}
