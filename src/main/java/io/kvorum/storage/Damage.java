@@ -1,5 +1,6 @@
 package io.kvorum.storage;
 
+import io.kvorum.port.Tables;
 import io.kvorum.storage.StorageException.Kind;
 
 /**
@@ -25,6 +26,11 @@ record Damage(String file, long offset, String reason, String proof) {
                 Kind.CORRUPT,
                 file + " is damaged at byte " + offset + ": " + reason + ". This is no torn tail: " + proof + ". "
                         + WAYS_OUT);
+    }
+
+    /** What an operator is told of a damaged table, with the ways out. */
+    static String ofTable(long number, String reason) {
+        return Tables.name(number) + " is damaged: " + reason + ". " + WAYS_OUT;
     }
 
     static final String WAYS_OUT = "Ways out: when the other replicas are healthy, move the data directory away"

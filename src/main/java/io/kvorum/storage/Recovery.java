@@ -1,15 +1,19 @@
 package io.kvorum.storage;
 
 import io.kvorum.port.Clock;
+import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Entropy;
 import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Store;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.PlainLine;
 import io.kvorum.version.Record;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,6 +31,7 @@ import java.util.Set;
 final class Recovery {
     private static final long STEP_BYTES = 4 << 20;
 
+    private final StoragePorts ports;
     private final Disk disk;
     private final Clock clock;
     private final Entropy entropy;
@@ -37,8 +42,7 @@ final class Recovery {
     private final Set<String> damagedFiles = new LinkedHashSet<>();
 
     private boolean prepared;
-    /** Null until the first record, or the end: its seed is in the snapshot. */
-    private MemoryStore store;
+    private StartingStore starting;
 
     private Identity identity;
     /** Its actor as lines have it; no line has an empty one. */
@@ -77,7 +81,7 @@ final class Recovery {
      * @param notices what an operator should know
      */
     record Recovered(
-            MemoryStore store,
+            Store store,
             SegmentWriter writer,
             Identity identity,
             long counter,
@@ -92,10 +96,11 @@ final class Recovery {
     /** How far it is, see {@link StorageListener#recoveryProgress}. */
     record Progress(boolean done, String file, long bytesRead, long bytesTotal, int keys, boolean exceedsMemory) {}
 
-    Recovery(Disk disk, Clock clock, Entropy entropy, StorageSettings settings) {
-        this.disk = disk;
-        this.clock = clock;
-        this.entropy = entropy;
+    Recovery(StoragePorts ports, StorageSettings settings) {
+        this.ports = ports;
+        this.disk = ports.disk();
+        this.clock = ports.clock();
+        this.entropy = ports.entropy();
         this.settings = settings;
         this.freshSeed = entropy.nextLong() >>> 1;
         this.skips = new SkipLog(settings.salvage());
@@ -107,6 +112,18 @@ final class Recovery {
      * @throws StorageException when the directory cannot be used
      */
     Progress step() throws IOException {
+        try {
+            return progress(advance());
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof DamagedTableException damage) {
+                throw new StorageException(Kind.CORRUPT, Damage.ofTable(starting.number(), damage.getMessage()), e);
+            }
+            throw e.getCause();
+        }
+    }
+
+    /** Returns the name of the file that it has read. */
+    private String advance() throws IOException {
         String file = Identity.FILE;
         if (!prepared) {
             prepare();
@@ -116,6 +133,8 @@ final class Recovery {
             if (Reading.on(file, snapshot::step, STEP_BYTES)) {
                 endSnapshot();
             }
+        } else if (starting.isReading()) {
+            file = starting.step();
         } else if (scanner != null) {
             file = scanner.name();
             if (Reading.on(file, scanner::step, STEP_BYTES)) {
@@ -127,11 +146,24 @@ final class Recovery {
         } else {
             finish();
         }
+        if (result == null) {
+            starting.requireDisk();
+        }
+        return file;
+    }
+
+    private Progress progress(String file) {
+        Store store = starting.store();
         long open = snapshot != null ? snapshot.position() : scanner != null ? scanner.position() : 0;
-        boolean exceedsMemory =
-                store != null && store.claimedMemory() > settings.memory().recordBytes();
+        boolean exceedsMemory = store != null
+                && store.recordMemory().claimedMemory() > settings.memory().recordBytes();
         return new Progress(
-                result != null, file, bytesDone + open, bytesTotal, store == null ? 0 : store.size(), exceedsMemory);
+                result != null,
+                file,
+                bytesDone + open + starting.copiedBytes(),
+                bytesTotal + starting.bytesToCopy(),
+                store == null ? 0 : store.size(),
+                exceedsMemory);
     }
 
     /** The outcome, once a step said that it was the last. */
@@ -141,7 +173,7 @@ final class Recovery {
 
     /** Closes what a failed step left open, and frees the records. */
     void abandon() throws IOException {
-        store = null;
+        starting = null;
         if (snapshot != null) {
             snapshot.close();
         }
@@ -167,11 +199,17 @@ final class Recovery {
         boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
         readIdentity(hasSnapshot || !found.isEmpty());
         readMarker();
+        starting = new StartingStore(ports, settings, skips, identity == null ? "" : identity.actor(), this::replay);
         if (hasSnapshot) {
             bytesTotal += disk.size(SnapshotWriter.FILE);
             snapshot = new SnapshotReader(disk, SnapshotWriter.FILE, settings, this::replay, skips);
         } else {
             beginSegments(1);
+            // A table is made only after the first segment, which goes only after a snapshot.
+            if (starting.hasTables() && !segments.contains(1L)) {
+                missing(1, 1);
+                starting.fromAllTables();
+            }
         }
     }
 
@@ -205,17 +243,22 @@ final class Recovery {
         }
     }
 
-    private MemoryStore store() {
-        if (store == null) {
+    /** Made with the first record, or in the end: its seed is in the snapshot. */
+    private Store store() {
+        if (starting.store() == null) {
             long seed = snapshot != null && snapshot.seed() >= 0 ? snapshot.seed() : freshSeed;
-            store = new MemoryStore(seed, settings.memory());
+            try {
+                starting.create(seed, snapshot == null ? 0 : disk.size(SnapshotWriter.FILE));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
-        return store;
+        return starting.store();
     }
 
     private void replay(RecordLine line) {
         PlainLine plain = line.plainOrNull();
-        if (plain == null || !store().putIfAbsent(plain)) {
+        if (plain == null || !(store() instanceof MemoryStore memory && memory.putIfAbsent(plain))) {
             replay(line.record());
             return;
         }
@@ -250,6 +293,11 @@ final class Recovery {
         beginSegments(commitKnown ? read.firstSegment() : segments.isEmpty() ? 0 : segments.get(0));
         if (segments.isEmpty()) {
             missing(firstSegment, firstSegment);
+        }
+        if (read.table() != 0) {
+            starting.fromCheckpoint(read.table(), read.firstSegment());
+        } else if (read.firstSegment() == 0) {
+            starting.fromAllTables();
         }
     }
 
@@ -350,6 +398,11 @@ final class Recovery {
 
     private void finish() throws IOException {
         checkAgainstMarker();
+        starting.requireMemory();
+        if (starting.store() instanceof DiskStore onDisk) {
+            maxTimestamp = maxTimestamp.max(onDisk.maxTimestamp());
+            maxOwnCounter = Math.max(maxOwnCounter, onDisk.actorCounter());
+        }
         boolean salvaged = !skips.isEmpty() || !damagedFiles.isEmpty();
         boolean torn = lastScanned != null && lastScanned.damage() != null;
         boolean clean = !torn
@@ -372,6 +425,8 @@ final class Recovery {
         SegmentWriter writer = salvaged
                 ? salvage.rewrite(store(), lastSegment(), lastCommit, notices::add)
                 : repairTail(now.level(), clean);
+        boolean rewritten = salvaged || commitEngine(writer);
+        starting.dropOtherTables(salvage);
         CleanMarker.consume(disk);
         if (skips.isSalvaging()) {
             notices.add(salvaged ? skips.summary() + salvage.summary() : "Nothing had to be salvaged");
@@ -381,13 +436,34 @@ final class Recovery {
                 writer,
                 now,
                 clean ? marker.counter() : 0,
-                salvaged ? writer.lastCommit() : snapshotCommit,
-                salvaged ? 0 : logBytes,
+                rewritten ? writer.lastCommit() : snapshotCommit,
+                rewritten ? 0 : logBytes,
                 maxTimestamp,
                 PromiseFloor.recover(disk, clock, notices::add),
                 SegmentWriter.usableBytes(disk),
                 LossMark.exists(disk),
                 notices);
+    }
+
+    /** Writes the first snapshot of an engine that is new to the directory; says whether there was need. */
+    private boolean commitEngine(SegmentWriter writer) throws IOException {
+        try {
+            Store store = store();
+            if (!starting.needsSnapshot()) {
+                return false;
+            }
+            long segment = writer.rotate();
+            new SnapshotContent(store).writeAtOnce(disk, settings, writer.level(), segment, writer.lastCommit());
+            OldFiles.deleteSegmentsBefore(disk, segment, notices::add);
+            if (store.size() > 0) {
+                notices.add("storage.engine has changed: the " + store.size() + " records are now kept "
+                        + (store instanceof DiskStore ? "on disk" : "in memory"));
+            }
+            return true;
+        } catch (IOException | UncheckedIOException | StorageException e) {
+            writer.close();
+            throw e;
+        }
     }
 
     private Identity renewed() {

@@ -3,15 +3,13 @@ package io.kvorum.storage;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
-import io.kvorum.storage.table.MemoryStore;
-import io.kvorum.storage.table.Packed;
-import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.port.Tables;
+import io.kvorum.storage.table.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -70,42 +68,18 @@ final class Salvage {
      *
      * @param notices told of old segments that cannot be deleted
      */
-    SegmentWriter rewrite(MemoryStore store, long lastSegment, long lastCommit, Consumer<String> notices)
-            throws IOException {
+    SegmentWriter rewrite(Store store, long lastSegment, long lastCommit, Consumer<String> notices) throws IOException {
         long segment = lastSegment + 1;
         SegmentWriter log = SegmentWriter.create(disk, clock, settings, level, segment, lastCommit);
-        writeSnapshot(store, segment, lastCommit);
+        new SnapshotContent(store).writeAtOnce(disk, settings, level, segment, lastCommit);
         OldFiles.deleteSegmentsBefore(disk, segment, notices);
         return log;
     }
 
-    private void writeSnapshot(MemoryStore store, long segment, long lastCommit) throws IOException {
-        SnapshotWriter snapshot = SnapshotWriter.create(
-                disk,
-                new SnapshotWriter.Header(
-                        level, settings.nodeId(), settings.clusterName(), segment, lastCommit, store.seed()),
-                store.bytes());
-        try {
-            Iterator<Packed> packed = store.packed();
-            PlainLineBuffer lines = new PlainLineBuffer();
-            while (packed.hasNext()) {
-                List<Packed> slice = SnapshotWriter.slice(packed);
-                store.lines(slice, lines);
-                snapshot.append(lines.lines(), slice.size());
-            }
-            snapshot.finish();
-            boolean proven = false;
-            while (!proven) {
-                proven = snapshot.verify(settings);
-            }
-        } catch (IOException e) {
-            snapshot.abandon();
-            throw e;
-        }
-        DiskFile before = snapshot.publish();
-        if (before != null) {
-            before.close();
-        }
+    /** A table is too large to copy, so it is renamed, once the new snapshot is in place. */
+    void keepTable(Tables tables, long number) throws IOException {
+        tables.setAside(number, ending);
+        setAside.add(Tables.name(number) + ending);
     }
 
     /** Where the damaged files are now. */

@@ -19,6 +19,7 @@ final class SnapshotReader implements AutoCloseable {
     private long firstSegment;
     private long commit;
     private long seed = -1;
+    private long table;
     private long records;
     private boolean ended;
     private Damage damage;
@@ -83,7 +84,8 @@ final class SnapshotReader implements AutoCloseable {
 
     private void header(byte[] line) throws MalformedRecordException {
         SealedJson json = SealedJson.parse(line);
-        long format = json.number("snapshot");
+        table = json.has("table") ? json.number("table") : 0;
+        long format = json.number("snapshot") - (table == 0 ? 0 : SnapshotWriter.CHECKPOINT_FORMAT);
         Identity.checkOwner(name, format, json.text("node"), json.text("cluster"), settings);
         level = (int) format;
         firstSegment = json.number("firstSegment");
@@ -136,6 +138,11 @@ final class SnapshotReader implements AutoCloseable {
     /** The seed of the store it was taken of, -1 when that is not known. */
     long seed() {
         return seed;
+    }
+
+    /** The table that holds the records, 0 unless this is a checkpoint. */
+    long table() {
+        return table;
     }
 
     long records() {

@@ -1,30 +1,30 @@
 package io.kvorum.storage;
 
 import io.kvorum.port.Background;
-import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
-import io.kvorum.port.Scheduler;
-import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.port.DiskFullException;
+import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.table.Packed;
-import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.storage.table.Store;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * One snapshot, while writes go on: switches the log to a new segment, walks the store slice by slice on the owner's loop,
  * and has each slice encoded and written on the background. What changes meanwhile may be in it or not; the new segment replays on
- * top, and replaying twice changes nothing.
+ * top, and replaying twice changes nothing. For a store on disk, a flush of its table takes the place of the walk.
  */
 final class SnapshotRun {
     private final Disk disk;
     private final Background background;
+    private final Background readers;
     private final PacedBackground paced;
+    private final SnapshotContent content;
     private final StorageSettings settings;
-    private final MemoryStore store;
+    private final Store store;
     private final Wal wal;
     private final Consumer<String> notices;
     private final List<Listener> listeners = new ArrayList<>();
@@ -32,26 +32,17 @@ final class SnapshotRun {
     private long firstSegment;
     private long commit;
     private SnapshotWriter writer;
-    private Iterator<Packed> packed;
-    /** Of the background. */
-    private final PlainLineBuffer lines = new PlainLineBuffer();
 
     /** Who waits for the snapshot. */
     record Listener(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {}
 
     /** @param notices what an operator should know although the snapshot is in place */
-    SnapshotRun(
-            Disk disk,
-            Background background,
-            Scheduler scheduler,
-            Clock clock,
-            StorageSettings settings,
-            MemoryStore store,
-            Wal wal,
-            Consumer<String> notices) {
-        this.disk = disk;
-        this.background = background;
-        this.paced = new PacedBackground(background, scheduler, clock, wal::lastCommit);
+    SnapshotRun(StoragePorts ports, StorageSettings settings, Store store, Wal wal, Consumer<String> notices) {
+        this.disk = ports.disk();
+        this.background = ports.background();
+        this.readers = ports.readers();
+        this.content = new SnapshotContent(store);
+        this.paced = new PacedBackground(background, ports.scheduler(), ports.clock(), wal::lastCommit);
         this.settings = settings;
         this.store = store;
         this.wal = wal;
@@ -76,14 +67,45 @@ final class SnapshotRun {
         firstSegment = segment;
         // Every commit so far is in the store by now, and every later one goes to the new segment.
         commit = wal.lastCommit();
-        SnapshotWriter.Header header = new SnapshotWriter.Header(
-                wal.level(), settings.nodeId(), settings.clusterName(), firstSegment, commit, store.seed());
-        long expectedBytes = store.bytes();
+        if (store instanceof DiskStore onDisk) {
+            flush(onDisk);
+        } else {
+            createFile();
+        }
+    }
+
+    /** A reader waits for the flush, because the log must not. */
+    private void flush(DiskStore onDisk) {
+        try {
+            onDisk.markCheckpoint(firstSegment);
+        } catch (IOException e) {
+            notFlushed(e);
+            return;
+        }
+        readers.run(
+                () -> {
+                    onDisk.table().flush();
+                    return null;
+                },
+                flushed -> createFile(),
+                this::notFlushed);
+    }
+
+    /** Only lack of room passes by itself. Any other failure counts as a failed fsync. */
+    private void notFlushed(Throwable cause) {
+        if (!(cause instanceof DiskFullException)) {
+            wal.fail(cause);
+        }
+        failed(cause);
+    }
+
+    private void createFile() {
+        SnapshotWriter.Header header = content.header(settings, wal.level(), firstSegment, commit);
+        long expectedBytes = SnapshotContent.bytes(store);
         background.run(
                 () -> SnapshotWriter.create(disk, header, expectedBytes),
                 created -> {
                     writer = created;
-                    packed = store.packed();
                     nextSlice();
                 },
                 this::failed);
@@ -92,7 +114,7 @@ final class SnapshotRun {
     private void nextSlice() {
         List<Packed> slice;
         try {
-            slice = SnapshotWriter.slice(packed);
+            slice = content.nextSlice();
         } catch (RuntimeException | OutOfMemoryError e) {
             // Whoever waits for the snapshot, a shutdown for example, must hear of it.
             abandon(e);
@@ -106,8 +128,7 @@ final class SnapshotRun {
     }
 
     private Void append(List<Packed> slice) throws IOException {
-        store.lines(slice, lines);
-        writer.append(lines.lines(), slice.size());
+        content.append(slice, writer);
         return null;
     }
 

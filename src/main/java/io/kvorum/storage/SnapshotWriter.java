@@ -25,10 +25,15 @@ import java.util.zip.CRC32C;
  *
  * <p>{@code crc} covers everything before its line. The log goes on at {@code firstSegment}, the commit after {@code
  * commit}; {@code seed} is that of the {@link MemoryStore}.
+ *
+ * <p>A checkpoint is a snapshot without records. Its first line names the {@code table} that holds them, in place of the seed.
  */
 public final class SnapshotWriter {
     static final String FILE = "snapshot.json";
     static final String TEMPORARY_FILE = FILE + Durable.TEMPORARY;
+
+    /** Added to the format of a checkpoint, so that a version without tables refuses it and does not take it for an empty store. */
+    static final int CHECKPOINT_FORMAT = 1_000;
 
     /** Records and bytes that one piece of writing takes. */
     static final int SLICE_RECORDS = 512;
@@ -51,16 +56,20 @@ public final class SnapshotWriter {
     private long synced;
     private SnapshotReader proof;
 
-    /** First line. */
-    record Header(long format, String node, String cluster, long firstSegment, long commit, long seed) {
+    /** First line; the table is 0 unless this is a checkpoint. */
+    record Header(long format, String node, String cluster, long firstSegment, long commit, long seed, long table) {
+        Header(long format, String node, String cluster, long firstSegment, long commit, long seed) {
+            this(format, node, cluster, firstSegment, commit, seed, 0);
+        }
+
         byte[] line() {
             return new SealedJson()
-                    .put("snapshot", format)
+                    .put("snapshot", table == 0 ? format : CHECKPOINT_FORMAT + format)
                     .put("node", node)
                     .put("cluster", cluster)
                     .put("firstSegment", firstSegment)
                     .put("commit", commit)
-                    .put("seed", seed)
+                    .put(table == 0 ? "seed" : "table", table == 0 ? seed : table)
                     .seal();
         }
     }

@@ -95,9 +95,13 @@ final class Snapshots {
 
     /**
      * Whether a snapshot must begin now, lest {@link #memoryHeldBack} makes writes fail. That is when removed records take half of what
-     * the others would leave to a start, or earlier if a snapshot costs little beside what it frees.
+     * the others would leave to a start, or earlier if a snapshot costs little beside what it frees. For a store on disk it is after
+     * each segment of log, which bounds what a start has to replay.
      */
     boolean isOneUrgent() {
+        if (settings.engine() == EngineType.DISK) {
+            return logBytes >= settings.segmentBytes() && isAnythingNew();
+        }
         long twiceRemoved = 2 * removedMemory();
         long excess = settings.memory().excessBytes();
         long free = settings.memory().recordBytes() - memory.claimedMemory();
@@ -111,13 +115,13 @@ final class Snapshots {
 
     private boolean isOneDue() {
         long changed = Math.max(logBytes, removedBytes() * MOST_REMOVED);
-        long cost = Math.max(store.bytes(), settings.segmentBytes() / LEAST_PART_OF_SEGMENT);
+        long cost = Math.max(SnapshotContent.bytes(store), settings.segmentBytes() / LEAST_PART_OF_SEGMENT);
         return isAnythingNew() && (changed >= cost || isRoomRunningOut());
     }
 
     /** Whether a snapshot might not fit any more when the log has grown by as much again as since the last. */
     private boolean isRoomRunningOut() {
-        return lacksRoomFor.test(store.bytes() + logBytes);
+        return lacksRoomFor.test(SnapshotContent.bytes(store) + logBytes);
     }
 
     /** Says so to who asks at regular times, when no snapshot is due. */

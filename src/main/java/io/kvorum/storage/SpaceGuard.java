@@ -7,6 +7,7 @@ import io.kvorum.port.Disk;
 import io.kvorum.port.Scheduler;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Refuses writes before they are appended while the disk has less room than the reserve, and notices by itself when there
@@ -22,7 +23,7 @@ final class SpaceGuard {
     private final Disk disk;
     private final Background background;
     private final Scheduler scheduler;
-    private final long reserveBytes;
+    private final LongSupplier reserve;
     private long usableBytes;
     private boolean sampling;
     private boolean stopped;
@@ -32,11 +33,11 @@ final class SpaceGuard {
     private long nextPauseMillis = RESAMPLE_MILLIS;
     private Scheduler.Cancellable pauseEnd = () -> {};
 
-    SpaceGuard(Disk disk, Background background, Scheduler scheduler, long reserveBytes, long usableBytes) {
+    SpaceGuard(Disk disk, Background background, Scheduler scheduler, LongSupplier reserve, long usableBytes) {
         this.disk = disk;
         this.background = background;
         this.scheduler = scheduler;
-        this.reserveBytes = reserveBytes;
+        this.reserve = reserve;
         sampled(usableBytes);
     }
 
@@ -49,6 +50,7 @@ final class SpaceGuard {
      * @throws KvorumException DISK_FULL when there is not
      */
     void require(long pendingBytes, boolean addsValue) {
+        long reserveBytes = reserve.getAsLong();
         if (!hasRoom(pendingBytes, addsValue ? reserveBytes : reserveBytes / 2)) {
             resampleLater();
             throw new KvorumException(
@@ -69,7 +71,7 @@ final class SpaceGuard {
 
     /** Whether writes would be refused if the disk had so many bytes less. */
     boolean lacksRoomFor(long bytes) {
-        return !hasRoom(bytes, reserveBytes);
+        return !hasRoom(bytes, reserve.getAsLong());
     }
 
     private boolean hasRoom(long pendingBytes, long keptBytes) {

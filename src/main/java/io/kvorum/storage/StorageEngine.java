@@ -9,6 +9,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.request.Directory;
+import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
@@ -53,6 +54,9 @@ public final class StorageEngine {
     private final Minter minter;
     private final HybridClock time;
     private final SpaceGuard space;
+    /** Null while the records are in memory. */
+    private final TableGuard table;
+
     private final RecordLimits limits;
     private final boolean lostRecords;
     private final Map<String, Appended> pending = new HashMap<>();
@@ -79,7 +83,8 @@ public final class StorageEngine {
         this.store = recovered.store();
         this.memory = store.recordMemory();
         SegmentWriter writer = recovered.writer();
-        this.space = new SpaceGuard(disk, background, scheduler, settings.diskReserveBytes(), recovered.usableBytes());
+        this.table = store instanceof DiskStore onDisk ? new TableGuard(onDisk, ports, this::fail) : null;
+        this.space = new SpaceGuard(disk, background, scheduler, this::reserveBytes, recovered.usableBytes());
         this.wal = new Wal(background, scheduler, settings, writer, space::sampled, new WalOwner());
         this.minter = new Minter(
                 settings.nodeId(), ports.entropy(), recovered.identity().actor(), recovered.counter());
@@ -97,17 +102,20 @@ public final class StorageEngine {
                 space::lacksRoomFor,
                 listener,
                 recovered,
-                () -> new SnapshotRun(
-                        disk,
-                        background,
-                        scheduler,
-                        ports.clock(),
-                        settings,
-                        recovered.store(),
-                        wal,
-                        listener::notice));
+                () -> new SnapshotRun(ports, settings, store, wal, listener::notice));
         this.urgentSnapshots = new UrgentSnapshots(snapshots, scheduler, listener, this::isOpen);
         this.lostRecords = recovered.lostRecords();
+        if (table != null) {
+            table.start();
+        }
+    }
+
+    private void fail(Throwable cause) {
+        wal.fail(cause);
+    }
+
+    private long reserveBytes() {
+        return settings.diskReserveBytes() + (table == null ? 0 : table.workingBytes());
     }
 
     /**
@@ -122,7 +130,7 @@ public final class StorageEngine {
             StorageListener listener,
             Consumer<StorageEngine> opened,
             Consumer<Throwable> failed) {
-        Recovery recovery = new Recovery(ports.disk(), ports.clock(), ports.entropy(), settings);
+        Recovery recovery = new Recovery(ports, settings);
         new Opening(ports.background(), recovery, listener, failed)
                 .run(recovered -> opened.accept(new StorageEngine(ports, settings, listener, recovered)));
     }
@@ -319,6 +327,9 @@ public final class StorageEngine {
     }
 
     private Appended append(Record record, Record heldOrNull) {
+        if (table != null) {
+            table.requireRoom();
+        }
         long heapBytes =
                 limits.requireRoom(record, heldOrNull, memory, snapshots.memoryHeldBack(), wal.pendingMemory());
         Appended appended = new Appended(record, wal.append(record, heapBytes));
@@ -594,6 +605,9 @@ public final class StorageEngine {
         }
         stopping = true;
         space.stop();
+        if (table != null) {
+            table.stop();
+        }
         wal.whenIdle(() -> {
             if (fatal != null) {
                 closeFiles();

@@ -23,6 +23,7 @@ import java.util.Objects;
  * @param diskReserveBytes writes are refused while the disk has less room than this
  * @param memory how much of the heap it may take
  * @param salvage whether to go on past corruption: set damaged files aside and keep all that is readable
+ * @param engine where the records are kept; a directory of the other engine is converted at the start
  */
 public record StorageSettings(
         String nodeId,
@@ -39,7 +40,8 @@ public record StorageSettings(
         long maxSkewMillis,
         long diskReserveBytes,
         MemorySettings memory,
-        boolean salvage) {
+        boolean salvage,
+        EngineType engine) {
     public StorageSettings {
         Objects.requireNonNull(nodeId, "nodeId");
         Objects.requireNonNull(clusterName, "clusterName");
@@ -54,5 +56,62 @@ public record StorageSettings(
         if (spaceBytes < 0 || maxSkewMillis < 0 || diskReserveBytes < 0) {
             throw new IllegalArgumentException("spaceBytes, maxSkewMillis and diskReserveBytes are not negative");
         }
+    }
+
+    /** With the records in memory. */
+    public StorageSettings(
+            String nodeId,
+            String clusterName,
+            Build build,
+            ConflictPolicy policy,
+            FsyncPolicy fsync,
+            long fsyncIntervalMillis,
+            long segmentBytes,
+            int spaceBytes,
+            int batchRecords,
+            long batchBytes,
+            int maxSiblings,
+            long maxSkewMillis,
+            long diskReserveBytes,
+            MemorySettings memory,
+            boolean salvage) {
+        this(
+                nodeId,
+                clusterName,
+                build,
+                policy,
+                fsync,
+                fsyncIntervalMillis,
+                segmentBytes,
+                spaceBytes,
+                batchRecords,
+                batchBytes,
+                maxSiblings,
+                maxSkewMillis,
+                diskReserveBytes,
+                memory,
+                salvage,
+                EngineType.MEMORY);
+    }
+
+    /** The same with another engine. */
+    public StorageSettings with(EngineType other) {
+        return new StorageSettings(
+                nodeId,
+                clusterName,
+                build,
+                policy,
+                fsync,
+                fsyncIntervalMillis,
+                segmentBytes,
+                spaceBytes,
+                batchRecords,
+                batchBytes,
+                maxSiblings,
+                maxSkewMillis,
+                diskReserveBytes,
+                memory,
+                salvage,
+                other);
     }
 }

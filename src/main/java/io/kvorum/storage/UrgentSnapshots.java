@@ -38,8 +38,9 @@ final class UrgentSnapshots {
 
     private void failed(Throwable cause) {
         listener.snapshotFailed();
-        listener.notice("The snapshot failed, and the memory of removed records is not free until one succeeds: "
-                + cause.getMessage());
+        listener.notice(
+                "The snapshot failed, and neither the log nor the memory of removed records is freed until one succeeds: "
+                        + cause.getMessage());
         scheduler.after(RETRY_MILLIS, this::take);
     }
 }

@@ -10,10 +10,12 @@ import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.peer.Wire;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.FaultyDisk.PowerLoss;
+import io.kvorum.testing.SimTables;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
@@ -152,8 +154,11 @@ final class SimNode {
                 cluster::log,
                 cause -> fatal(life, cause),
                 () -> cluster.foundBehind(id));
+        EngineType engine = cluster.tuning().engine(random);
+        SimStoreThread storeThread =
+                engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
         // Half of all lives are without a loop that can.
-        disk.overwriteOn(random.nextBoolean() ? loop.kernel() : null);
+        disk.overwriteOn(random.nextBoolean() && storeThread == null ? loop.kernel() : null);
         disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);
         Tuning tuning = cluster.tuning();
         List<SimFront> fronts = IntStream.rangeClosed(1, tuning.frontLoops())
@@ -171,7 +176,11 @@ final class SimNode {
                 disk,
                 listener);
         cluster.trace("start", id);
-        process.start(storageSettings(salvageNext), cluster.settings().snapshotMillis())
+        process.start(
+                        storageSettings(salvageNext).with(engine),
+                        new SimTables(disk, random),
+                        storeThread,
+                        cluster.settings().snapshotMillis())
                 .onComplete(up -> started(), failure -> startFailed(life, failure));
     }
 

@@ -22,12 +22,14 @@ import io.kvorum.node.NodeTimers;
 import io.kvorum.node.NodeView;
 import io.kvorum.node.StartingFiles;
 import io.kvorum.node.StateDirectory;
+import io.kvorum.node.StorageQueue;
 import io.kvorum.node.StorageService;
 import io.kvorum.node.StoredState;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Entropy;
+import io.kvorum.port.Tables;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.moves.MoveStatus;
 import io.kvorum.storage.StoragePorts;
@@ -37,6 +39,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** One life of a node between a start and an end, assembled as the real one is. */
@@ -58,6 +61,7 @@ final class SimProcess {
     private final Set<Runnable> resets = new LinkedHashSet<>();
 
     private Status status = Status.STARTING;
+    private Executor storeThread;
     private StorageService storage;
     private StoredState stored;
     private Discovery discovery;
@@ -111,16 +115,25 @@ final class SimProcess {
                         .bus();
     }
 
-    /** Starts from the ground up, as {@link io.kvorum.node.Node} does. */
-    Future<Void> start(StorageSettings settings, long snapshotMillis) {
-        return StorageService.open(
-                        new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy()),
-                        settings,
-                        NodeOptions.retention(config),
-                        listener)
+    /**
+     * Starts from the ground up, as {@link io.kvorum.node.Node} does.
+     *
+     * @param thread null for a store in memory, which runs on the loop
+     */
+    Future<Void> start(StorageSettings settings, Tables tables, SimStoreThread thread, long snapshotMillis) {
+        storeThread = thread == null ? Runnable::run : thread;
+        StoragePorts storagePorts = thread == null
+                ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop)
+                : new StoragePorts(
+                        disk, thread.disk(), ports.clock(), thread, ports.entropy(), tables, thread.readers());
+        return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener)
                 .compose(opened -> {
                     storage = opened;
-                    ports.bus().serve(NodeBus.Part.STORAGE, opened::handle);
+                    StorageQueue queue = opened.queue(
+                            storeThread,
+                            settings.memory().queueBytes(),
+                            config.quorum().maxTimeoutMs());
+                    ports.bus().serve(NodeBus.Part.STORAGE, thread == null ? opened::handle : queue::handle);
                     return readState();
                 })
                 .compose(found -> open())
@@ -298,7 +311,10 @@ final class SimProcess {
             coordinator.stop();
         }
         bus.close();
-        return storage == null ? Future.succeededFuture() : storage.close();
+        return storage == null
+                ? Future.succeededFuture()
+                : Future.future(
+                        closed -> storeThread.execute(() -> storage.close().onComplete(closed)));
     }
 
     /** The process is no more. */

@@ -31,7 +31,9 @@ class SimulationTest {
         "front loop sent Observe",
         "front loop took a request",
         "full memory judged",
-        "records off the heap"
+        "read stalled",
+        "records off the heap",
+        "store stalled"
     };
 
     /** Paths that a run must have taken to be worth anything. */

@@ -1,6 +1,7 @@
 package io.kvorum.sim;
 
 import io.kvorum.replication.BusyThresholds;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import java.util.Random;
 
@@ -10,12 +11,13 @@ import java.util.Random;
  *
  * @param frontLoops of each node; 0 when the home loop does everything
  * @param memory of each node until the faults end
+ * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts
  */
-record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory) {
+record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent) {
     static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
 
     /** An idle node with one loop and ample memory. */
-    static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY);
+    static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY, 0);
 
     /** Values must outweigh their clocks, which may grow in a full memory too. */
     private static final String PADDING = ".".repeat(400);
@@ -25,7 +27,7 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory) {
 
     private static final int QUEUE_BYTES = 12_000;
 
-    /** Half of all clusters are busy, half have front loops, and a third have a small memory. */
+    /** Half of all clusters are busy, half have front loops, and a third have a small memory. Half of the rest use the disk engine. */
     static Tuning draw(long seed) {
         Random random = new Random(~seed * Upgrade.SPREAD);
         BusyThresholds busy = random.nextBoolean()
@@ -40,7 +42,13 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory) {
                     case 3 -> small(4_000, 64);
                     default -> AMPLE_MEMORY;
                 };
-        return new Tuning(busy, frontLoops, memory);
+        int diskPercent =
+                switch (random.nextInt(4)) {
+                    case 0 -> 100;
+                    case 1 -> 60;
+                    default -> 0;
+                };
+        return new Tuning(busy, frontLoops, memory, memory.equals(AMPLE_MEMORY) ? diskPercent : 0);
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {
@@ -49,7 +57,12 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory) {
 
     /** For a run whose judges need most writes of new keys to succeed. */
     Tuning withAmpleMemory() {
-        return new Tuning(busy, frontLoops, AMPLE_MEMORY);
+        return new Tuning(busy, frontLoops, AMPLE_MEMORY, diskPercent);
+    }
+
+    /** The engine of a node's next start. Takes nothing from the random source in a cluster without the disk engine. */
+    EngineType engine(Random random) {
+        return diskPercent > 0 && random.nextInt(100) < diskPercent ? EngineType.DISK : EngineType.MEMORY;
     }
 
     boolean hasSmallMemory() {

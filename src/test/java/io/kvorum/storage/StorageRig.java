@@ -10,6 +10,7 @@ import io.kvorum.testing.ManualBackground;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.SeededEntropy;
+import io.kvorum.testing.SimTables;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
@@ -18,8 +19,10 @@ import io.kvorum.version.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /** A store on a disk that fails, in one thread, with every promise written down. */
 public final class StorageRig implements StorageListener {
@@ -36,6 +39,7 @@ public final class StorageRig implements StorageListener {
     final ManualBackground background = new ManualBackground();
     final List<String> notices = new ArrayList<>();
     final List<Integer> batches = new ArrayList<>();
+    SimTables tables;
     StorageEngine engine;
     Throwable openFailure;
     Throwable fatal;
@@ -115,12 +119,26 @@ public final class StorageRig implements StorageListener {
 
     /** Starts a store and runs until it opened or failed to. */
     static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal) {
+        return start(disk, settings, journal, row -> false);
+    }
+
+    /** The same where these rows of a table cannot be read. */
+    static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal, Predicate<byte[]> damaged) {
         StorageRig rig = new StorageRig(disk, settings, journal);
+        long life = journal.nextLife();
+        rig.tables = new SimTables(disk, new Random(life)).withDamaged(damaged);
         if (disk.isOverwritable()) {
             disk.overwriteOn(rig.background);
         }
         StorageEngine.open(
-                new StoragePorts(disk, rig.background, rig.clock, rig.scheduler, new SeededEntropy(journal.nextLife())),
+                new StoragePorts(
+                        disk,
+                        rig.background,
+                        rig.clock,
+                        rig.scheduler,
+                        new SeededEntropy(life),
+                        rig.tables,
+                        rig.background),
                 settings,
                 rig,
                 opened -> rig.engine = opened,

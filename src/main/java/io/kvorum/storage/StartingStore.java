@@ -1,0 +1,253 @@
+package io.kvorum.storage;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.port.Tables;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.disk.Scrub;
+import io.kvorum.storage.disk.TableCopy;
+import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Store;
+import io.kvorum.version.Record;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The store that a {@link Recovery} fills. That is the checkpoint's table if the engine is {@code disk} and the table is sound.
+ * Otherwise it is a new store, and the records of the old table, if there is one, are copied into it. Background only.
+ *
+ * <p>Only {@code snapshot.json} says where the records are, so its rename commits a change of engine or a salvage. A table that it
+ * does not name is left over from a crash before or after that rename.
+ */
+final class StartingStore {
+    private final StoragePorts ports;
+    private final Tables tables;
+    private final StorageSettings settings;
+    private final SkipLog skips;
+    private final String actor;
+    private final Consumer<Record> replay;
+    private final List<Long> found;
+    /** Tables whose records have yet to be copied. */
+    private final Deque<Source> sources = new ArrayDeque<>();
+
+    private final Set<Long> damaged = new TreeSet<>();
+
+    /** Null until somebody needs it. */
+    private Store store;
+    /** The table that the checkpoint names; 0 without one. */
+    private long named;
+    /** That table, while a salvage finds out whether it can stay; else null. */
+    private DiskStore suspect;
+
+    private byte[] verified;
+    private long copiedBytes;
+    private long sourceBytes;
+
+    private record Source(long number, TableCopy copy) {}
+
+    /** @param replay merges a record into {@link #store} */
+    StartingStore(StoragePorts ports, StorageSettings settings, SkipLog skips, String actor, Consumer<Record> replay)
+            throws IOException {
+        this.ports = ports;
+        this.tables = ports.tables();
+        this.settings = settings;
+        this.skips = skips;
+        this.actor = actor;
+        this.replay = replay;
+        this.found = tables.list();
+    }
+
+    boolean hasTables() {
+        return !found.isEmpty();
+    }
+
+    /** The records are in this table, as of this segment of the log. */
+    void fromCheckpoint(long number, long firstSegment) throws IOException {
+        named = number;
+        Table table = openOrNull(number);
+        if (table == null) {
+            return;
+        }
+        try {
+            DiskStore opened = DiskStore.open(number, table, actor, ports.readers(), firstSegment);
+            if (settings.engine() == EngineType.MEMORY) {
+                copy(opened);
+            } else if (skips.isSalvaging()) {
+                suspect = opened;
+            } else {
+                store = opened;
+            }
+        } catch (DamagedTableException e) {
+            goPast(number, e.getMessage());
+            copy(number, table);
+        }
+    }
+
+    /** A salvage cannot tell where the records are, so it takes those of every table. */
+    void fromAllTables() throws IOException {
+        for (long number : found) {
+            Table table = openOrNull(number);
+            if (table != null) {
+                copy(number, table);
+            }
+        }
+    }
+
+    private Table openOrNull(long number) throws IOException {
+        try {
+            return tables.open(number);
+        } catch (DamagedTableException e) {
+            goPast(number, e.getMessage());
+            return null;
+        }
+    }
+
+    private void copy(DiskStore source) {
+        sourceBytes = source.bytes();
+        copy(source.number(), source.table());
+    }
+
+    private void copy(long number, Table table) {
+        Consumer<Record> counting = record -> copiedBytes += record.line().length;
+        sources.add(new Source(number, new TableCopy(table, replay.andThen(counting), what -> goPast(number, what))));
+    }
+
+    private void goPast(long number, String reason) {
+        if (!skips.isSalvaging()) {
+            throw new StorageException(StorageException.Kind.CORRUPT, Damage.ofTable(number, reason));
+        }
+        damaged.add(number);
+        skips.place(Tables.name(number) + ": " + reason);
+    }
+
+    /** Whether {@link #step} has work to do before the log is replayed. */
+    boolean isReading() {
+        return suspect != null || !sources.isEmpty();
+    }
+
+    /** Reads a slice of a table, and returns the table's name. */
+    String step() throws IOException {
+        if (suspect != null) {
+            verify();
+            return Tables.name(named);
+        }
+        Source source = sources.element();
+        if (source.copy().step()) {
+            sources.remove();
+        }
+        requireMemory();
+        return Tables.name(source.number());
+    }
+
+    private void verify() throws IOException {
+        try {
+            verified = Scrub.verify(suspect.table(), verified);
+            if (verified == null) {
+                store = suspect;
+                suspect = null;
+            }
+        } catch (DamagedTableException e) {
+            goPast(named, e.getMessage());
+            copy(suspect);
+            suspect = null;
+        }
+    }
+
+    /** Refuses to take the records of a table into a memory that cannot hold them. */
+    void requireMemory() {
+        long limit = settings.memory().recordBytes();
+        if (named != 0 && store != null && store.recordMemory().claimedMemory() > limit) {
+            throw new StorageException(
+                    StorageException.Kind.OUT_OF_MEMORY,
+                    "The records do not fit into memory: the "
+                            + store.recordMemory().memoryLimit() + " bytes that are meant for them are full after "
+                            + store.size() + " records, and " + copiedBytes + " of the " + bytesToCopy() + " bytes in "
+                            + Tables.name(named)
+                            + ". Start the node with storage.engine=disk, or give it more memory. No data is lost");
+        }
+    }
+
+    /** Gives up a new table that finds no room, before all the records that it refuses fill the heap. */
+    void requireDisk() {
+        if (store instanceof DiskStore onDisk && onDisk.isFull() && needsSnapshot()) {
+            throw noRoom("it was full after " + store.size() + " records");
+        }
+    }
+
+    private StorageException noRoom(String figures) {
+        return new StorageException(
+                StorageException.Kind.IO,
+                "The disk has no room to copy the records into a new table: " + figures + ". Make room there"
+                        + (named == 0 ? ", or start the node with storage.engine=memory" : "") + ". No data is lost");
+    }
+
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    long bytesToCopy() {
+        return Math.max(sourceBytes, copiedBytes);
+    }
+
+    /** Null until the checkpoint's table was accepted, or {@link #create} was called. */
+    Store store() {
+        return store;
+    }
+
+    /**
+     * Makes the new store.
+     *
+     * @param seed for a store in memory
+     * @param snapshotBytes length of the snapshot that is going to be copied
+     */
+    void create(long seed, long snapshotBytes) throws IOException {
+        // Leftovers may hold the room that is needed now. A salvage may still need their records.
+        if (!skips.isSalvaging()) {
+            deleteTablesExcept(named);
+        }
+        if (settings.engine() == EngineType.MEMORY) {
+            store = new MemoryStore(seed, settings.memory());
+            return;
+        }
+        long usable = SegmentWriter.usableBytes(ports.disk());
+        if (usable < snapshotBytes) {
+            throw noRoom("they need about " + snapshotBytes + " bytes, and " + usable + " are free");
+        }
+        long number = 1 + found.stream().reduce(named, Math::max);
+        store = DiskStore.create(number, tables.create(number), actor, ports.readers());
+        Durable.syncDirectory(ports.disk());
+    }
+
+    /** The table in use; 0 without one. */
+    long number() {
+        return store instanceof DiskStore onDisk ? onDisk.number() : 0;
+    }
+
+    /** Whether the records are not where {@code snapshot.json} says. */
+    boolean needsSnapshot() {
+        return number() != named;
+    }
+
+    /** Gets rid of the other tables, once {@code snapshot.json} says where the records are. */
+    void dropOtherTables(Salvage salvageOrNull) throws IOException {
+        for (long number : found) {
+            if (damaged.contains(number)) {
+                salvageOrNull.keepTable(tables, number);
+            }
+        }
+        deleteTablesExcept(number());
+    }
+
+    private void deleteTablesExcept(long kept) throws IOException {
+        for (long number : tables.list()) {
+            if (number != kept) {
+                tables.delete(number);
+            }
+        }
+    }
+}

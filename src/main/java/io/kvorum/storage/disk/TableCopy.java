@@ -1,0 +1,76 @@
+package io.kvorum.storage.disk;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.ring.Sections;
+import io.kvorum.version.Record;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * Reads all records out of a table, slice by slice. A scan cannot pass a damaged block. So the records behind one are looked up
+ * singly, by the keys in the hash rows, which lie in other blocks.
+ */
+public final class TableCopy {
+    private final Table table;
+    private final Consumer<Record> sink;
+    private final Consumer<String> damage;
+    /** The records before this row have been read by the scan. */
+    private byte[] scanned = Rows.RECORDS;
+    /** The next section whose records are looked up; -1 while the scan works. */
+    private int section = -1;
+
+    /** @param damage is told what cannot be read, and may throw to end the copy */
+    public TableCopy(Table table, Consumer<Record> sink, Consumer<String> damage) {
+        this.table = table;
+        this.sink = sink;
+        this.damage = damage;
+    }
+
+    /** Reads a slice; true when it was the last. */
+    public boolean step() throws IOException {
+        if (section >= 0) {
+            lookUpSection();
+            return ++section == Sections.COUNT;
+        }
+        try {
+            return new Slice(table).rows(scanned, Rows.end(Rows.RECORDS), this::take) == null;
+        } catch (DamagedTableException e) {
+            damage.accept(e.getMessage());
+            section = 0;
+            return false;
+        }
+    }
+
+    private boolean take(byte[] row, byte[] line) throws IOException {
+        sink.accept(Rows.decode(Rows.keyOf(row), line));
+        scanned = Table.after(row);
+        return true;
+    }
+
+    private void lookUpSection() throws IOException {
+        try {
+            table.scan(Rows.section(section), Rows.section(section + 1), (row, hash) -> {
+                lookUp(Rows.keyOf(row));
+                return true;
+            });
+        } catch (DamagedTableException e) {
+            damage.accept("keys of section " + section + " of the ring");
+        }
+    }
+
+    private void lookUp(String key) throws IOException {
+        byte[] row = Rows.record(key);
+        try {
+            byte[] line = Arrays.compareUnsigned(row, scanned) < 0 ? null : table.get(row);
+            if (line != null) {
+                sink.accept(Rows.decode(key, line));
+            }
+        } catch (DamagedTableException e) {
+            damage.accept(
+                    "key \"" + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(key)) + "\"");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.kvorum.sim;
+
+import io.kvorum.port.Background;
+import io.kvorum.port.Scheduler;
+import io.kvorum.testing.Coverage;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The thread of a store on disk, with its readers. It stalls now and then while the node's loops go on, and so do single reads. */
+final class SimStoreThread implements Scheduler, Executor {
+    private static final int TASKS_PER_STALL = 300;
+    private static final int READS_PER_STALL = 25;
+    private static final int LONGEST_STALL_MILLIS = 100;
+
+    private final SimLoop process;
+    private final Random random;
+    private final Coverage coverage;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    SimStoreThread(SimLoop process, Random random, Coverage coverage) {
+        this.process = process;
+        this.random = random;
+        this.coverage = coverage;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (tasks.size() == 1) {
+            scheduleNext();
+        }
+    }
+
+    private void scheduleNext() {
+        process.after(stallMillis(TASKS_PER_STALL, "store stalled"), () -> {
+            Runnable task = tasks.remove();
+            if (!tasks.isEmpty()) {
+                scheduleNext();
+            }
+            task.run();
+        });
+    }
+
+    private int stallMillis(int rarity, String what) {
+        if (random.nextInt(rarity) > 0) {
+            return 0;
+        }
+        coverage.count(what);
+        return 1 + random.nextInt(LONGEST_STALL_MILLIS);
+    }
+
+    @Override
+    public Cancellable after(long delayMillis, Runnable task) {
+        boolean[] cancelled = new boolean[1];
+        process.after(
+                delayMillis,
+                () -> execute(() -> {
+                    if (!cancelled[0]) {
+                        task.run();
+                    }
+                }));
+        return () -> cancelled[0] = true;
+    }
+
+    /** The process's disk thread, which calls back here. */
+    Background disk() {
+        return callingBack(process, Runnable::run);
+    }
+
+    /** Readers that overtake each other. */
+    Background readers() {
+        return callingBack(process.kernel(), read -> process.after(stallMillis(READS_PER_STALL, "read stalled"), read));
+    }
+
+    private Background callingBack(Background threads, Executor start) {
+        return new Background() {
+            @Override
+            public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
+                start.execute(() -> threads.run(
+                        work,
+                        result -> execute(() -> succeeded.accept(result)),
+                        cause -> execute(() -> failed.accept(cause))));
+            }
+        };
+    }
+}
