@@ -53,6 +53,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <micrometer.version>1.18.0</micrometer.version>
     <hash4j.version>0.31.0</hash4j.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>

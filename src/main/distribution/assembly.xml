@@ -26,6 +26,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.build.directory}/rocksdbjni.jar</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${kvorum.root}/deploy/jvm.options</source>
       <fileMode>0644</fileMode>
     </file>

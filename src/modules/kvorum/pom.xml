@@ -20,6 +20,8 @@
     <!-- -Dtest and -Dit.test name tests of this module, so a name that matches none is a mistake. -->
     <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
+    <!-- Without a classifier the jar has the native code of all systems. -->
+    <rocksdb.classifier/>
   </properties>
 
   <dependencyManagement>
@@ -227,6 +229,14 @@
       <artifactId>fastcsv</artifactId>
       <version>${fastcsv.version}</version>
     </dependency>
+    <!-- For storage.engine=disk. JNI forbids relocating it, so it lies beside the fat jar, and an application adds it itself. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <classifier>${rocksdb.classifier}</classifier>
+      <scope>provided</scope>
+    </dependency>
     <!-- The libraries of the console. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -418,6 +428,33 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+        <executions>
+          <execution>
+            <id>rocksdb</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>${rocksdb.version}</version>
+                  <classifier>${rocksdb.classifier}</classifier>
+                  <destFileName>rocksdbjni.jar</destFileName>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The fat jar, target/kvorum.jar: the server and the command line. Applications depend on the thin one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -479,6 +516,7 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.kvorum.cli.Main</mainClass>
                   <manifestEntries>
+                    <Class-Path>rocksdbjni.jar</Class-Path>
                     <Multi-Release>true</Multi-Release>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Add-Opens>java.base/java.nio java.base/sun.nio.ch java.base/java.lang</Add-Opens>
@@ -568,6 +606,18 @@
   </build>
 
   <profiles>
+    <!-- A third of the download. -->
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>linux</name>
+        </os>
+      </activation>
+      <properties>
+        <rocksdb.classifier>linux64</rocksdb.classifier>
+      </properties>
+    </profile>
     <!-- Generates the code that runs the benchmarks among the tests. -->
     <profile>
       <id>jmh</id>

@@ -36,6 +36,7 @@ public final class ConfigFields {
             QuorumConfig.PEER_TIMEOUT,
             KvorumConfig.CONFLICTS,
             KvorumConfig.REPAIR,
+            StorageConfig.ENGINE,
             WalConfig.FSYNC,
             WalConfig.FSYNC_INTERVAL,
             WalConfig.SEGMENT,

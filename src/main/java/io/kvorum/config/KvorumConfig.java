@@ -27,6 +27,7 @@ import java.util.Objects;
  * @param tls how connections are encrypted
  * @param access who gets in
  * @param jwt which tokens of an identity provider are accounts
+ * @param storage where the records are kept
  */
 public record KvorumConfig(
         NodeConfig node,
@@ -43,7 +44,8 @@ public record KvorumConfig(
         LogConfig log,
         TlsConfig tls,
         AccessConfig access,
-        JwtConfig jwt) {
+        JwtConfig jwt,
+        StorageConfig storage) {
     static final ConfigField<ConflictPolicy> CONFLICTS = ConfigField.of(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
@@ -78,7 +80,8 @@ public record KvorumConfig(
                 log,
                 tls,
                 access,
-                jwt);
+                jwt,
+                storage);
         List<ConfigError> errors = new ArrayList<>();
         ConfigRules.checkValues(settings, errors);
         ConfigRules.checkTogether(settings, errors);
@@ -86,6 +89,42 @@ public record KvorumConfig(
             throw new ConfigException(errors);
         }
         cluster = cluster.withPeers(ClusterConfig.others(settings));
+    }
+
+    /** With the records in memory. */
+    public KvorumConfig(
+            NodeConfig node,
+            HttpConfig http,
+            ClusterConfig cluster,
+            QuorumConfig quorum,
+            ConflictPolicy conflicts,
+            RepairMode repair,
+            WalConfig wal,
+            SnapshotConfig snapshot,
+            TombstonesConfig tombstones,
+            ClockConfig clock,
+            LimitsConfig limits,
+            LogConfig log,
+            TlsConfig tls,
+            AccessConfig access,
+            JwtConfig jwt) {
+        this(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt,
+                StorageConfig.DEFAULT);
     }
 
     /** Without TLS and without accounts. */
@@ -201,7 +240,8 @@ public record KvorumConfig(
                 log,
                 tls,
                 access,
-                jwt);
+                jwt,
+                storage);
     }
 
     private static Settings settings(
@@ -219,7 +259,8 @@ public record KvorumConfig(
             LogConfig log,
             TlsConfig tls,
             AccessConfig access,
-            JwtConfig jwt) {
+            JwtConfig jwt,
+            StorageConfig storage) {
         Settings settings = new Settings();
         node.into(settings);
         http.into(settings);
@@ -235,6 +276,7 @@ public record KvorumConfig(
         tls.into(settings);
         access.into(settings);
         jwt.into(settings);
+        storage.into(settings);
         return settings;
     }
 
@@ -257,6 +299,7 @@ public record KvorumConfig(
                 LogConfig.from(settings),
                 TlsConfig.from(settings),
                 AccessConfig.from(settings),
-                JwtConfig.from(settings));
+                JwtConfig.from(settings),
+                StorageConfig.from(settings));
     }
 }

@@ -18,6 +18,7 @@ final class DiskMeters {
     private static final long PERIOD_MILLIS = 5_000;
 
     private final Disk disk;
+    private final Figure tableBytes;
     private volatile double freeBytes;
     private volatile double usedBytes;
     private volatile double logBytes;
@@ -26,7 +27,7 @@ final class DiskMeters {
 
     private Scheduler.Cancellable next = () -> {};
 
-    private interface Figure {
+    interface Figure {
         double read() throws IOException;
     }
 
@@ -35,7 +36,8 @@ final class DiskMeters {
      *
      * @param reserveBytes room below which writes are refused
      */
-    DiskMeters(MeterRegistry registry, Disk disk, long reserveBytes) {
+    DiskMeters(MeterRegistry registry, Disk disk, Figure tableBytes, long reserveBytes) {
+        this.tableBytes = tableBytes;
         this.disk = disk;
         ask();
         gauge(registry, "kvorum.disk.free.bytes", "Room left on the disk of the data directory", () -> freeBytes);
@@ -74,7 +76,7 @@ final class DiskMeters {
     }
 
     private double fileBytes() throws IOException {
-        double bytes = 0;
+        double bytes = tableBytes.read();
         for (String name : disk.list()) {
             double size = valueOf(() -> disk.size(name));
             // A file may go meanwhile.

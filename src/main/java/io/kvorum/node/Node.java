@@ -16,8 +16,10 @@ import io.kvorum.runtime.FileDisk;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.NodeDirectory;
+import io.kvorum.runtime.RocksTables;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.tls.Credentials;
 import io.kvorum.tls.NodeCertificates;
@@ -87,6 +89,7 @@ public final class Node {
     private final StorageMeters storageMeters = new StorageMeters(registry, clock, this::fail);
     private final ReplicationMeters replicationMeters = new ReplicationMeters(registry);
     private FileDisk disk;
+    private RocksTables tables;
     private DiskMeters diskMeters;
     private ServerLoad load;
     private HttpVerticle http;
@@ -177,13 +180,14 @@ public final class Node {
                 .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
                 .toList();
         return vertx.<Void>executeBlocking(this::watchFiles)
-                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
+                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory, storage)))
                 .compose(opened -> listen())
                 .compose(listening -> {
                     StorageVerticle opening = new StorageVerticle(
                             storage,
                             NodeOptions.retention(config),
-                            disk::overwrittenBy,
+                            storage.engine() == EngineType.MEMORY ? disk::overwrittenBy : (loop, owner) -> disk,
+                            tables,
                             clusterClock,
                             entropy,
                             storageMeters,
@@ -286,7 +290,7 @@ public final class Node {
         failed.tryFail(cause);
     }
 
-    private Void openDisk(Path directory) {
+    private Void openDisk(Path directory, StorageSettings storage) {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
                     "This node is new; the data of {} lie unused in {}: was node.id changed?",
@@ -294,8 +298,10 @@ public final class Node {
                     unused);
         }
         disk = FileDisk.open(directory);
+        tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(storage.memory()));
         LOG.info("The data are in {}", directory.toAbsolutePath().normalize());
-        diskMeters = new DiskMeters(registry, disk, config.limits().diskReserveBytes());
+        diskMeters =
+                new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
         return null;
     }
 
@@ -375,6 +381,7 @@ public final class Node {
 
     private Void closeDisk() throws Exception {
         if (disk != null) {
+            tables.close();
             disk.close();
         }
         return null;

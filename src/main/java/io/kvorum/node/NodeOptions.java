@@ -75,6 +75,8 @@ public final class NodeOptions {
 
     private static final int SYSTEM_PART_OF_MACHINE = 16;
 
+    private static final long LEAST_TABLE_BYTES = 64L << 20;
+
     private NodeOptions() {}
 
     static PeerSettings peers(KvorumConfig config, String address, Placement placement) {
@@ -130,7 +132,13 @@ public final class NodeOptions {
                 config.clock().maxSkewMs(),
                 config.limits().diskReserveBytes(),
                 memory(MachineMemory.heapBytes(), MachineMemory.ofThisJvm()),
-                salvage);
+                salvage,
+                config.storage().engine());
+    }
+
+    /** The native memory of a table: what records would otherwise take off the heap. */
+    static long tableBytes(MemorySettings memory) {
+        return Math.max(LEAST_TABLE_BYTES, memory.offHeapBytes());
     }
 
     /** What the views of watches may take. */

@@ -1,6 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.port.Clock;
+import io.kvorum.port.DamagedTableException;
 import io.kvorum.storage.FsyncFailedException;
 import io.kvorum.storage.StorageListener;
 import io.micrometer.core.instrument.Counter;
@@ -77,10 +78,15 @@ public final class StorageMeters implements StorageListener {
 
     /** Shows the number of keys, the memory that all records take, what is left for more, and their limit; read by scrapes on any thread. */
     void watch(LongSupplier keys, LongSupplier memory, LongSupplier free, LongSupplier limit) {
-        gauge("kvorum.keys", "Keys that hold a value", keys);
+        watchKeys(keys);
         gauge("kvorum.record.memory.bytes", "Memory that records take, with the gaps between them", memory);
         gauge("kvorum.record.memory.free.bytes", "Memory left before writes that need more are refused", free);
         gauge("kvorum.record.memory.limit.bytes", "Memory that records like the present ones may take", limit);
+    }
+
+    /** Shows the number of keys alone: memory does not limit records on disk. */
+    void watchKeys(LongSupplier keys) {
+        gauge("kvorum.keys", "Keys that hold a value", keys);
     }
 
     private void gauge(String name, String description, LongSupplier value) {
@@ -128,6 +134,8 @@ public final class StorageMeters implements StorageListener {
                             + " again",
                     cause.getMessage(),
                     cause);
+        } else if (cause instanceof DamagedTableException) {
+            LOG.error("This node stops. {}", cause.getMessage(), cause);
         } else if (cause instanceof IOException) {
             LOG.error("The disk cannot be trusted any more; this node stops", cause);
         } else {

@@ -7,28 +7,43 @@ import io.kvorum.bus.VertxBus;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Entropy;
+import io.kvorum.port.Scheduler;
+import io.kvorum.port.Tables;
+import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Retention;
 import io.kvorum.runtime.DiskThread;
+import io.kvorum.runtime.StoreThread;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.internal.ContextInternal;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Owns the storage: recovers it, serves {@link StorageMessages}, closes it cleanly. */
+/** Owns the storage: recovers it, serves {@link StorageMessages}, closes it cleanly. A store on disk gets a thread of its own. */
 final class StorageVerticle extends VerticleBase {
+    /** With more, cold reads gain no throughput and only wait longer. */
+    private static final int READERS = 16;
+
     private final StorageSettings settings;
     private final Retention retention;
     private final BiFunction<EventLoop, Consumer<Runnable>, Disk> disk;
+    private final Tables tables;
     private final Clock clock;
     private final Entropy entropy;
     private final StorageMeters meters;
     private final DiskMeters diskMeters;
+    /** Null for a store in memory, which runs on this loop. */
+    private StoreThread storeThread;
+
     private DiskThread background;
+    private DiskThread readers;
     private volatile StorageService service;
     private Bus.Registration registration;
 
@@ -37,6 +52,7 @@ final class StorageVerticle extends VerticleBase {
             StorageSettings settings,
             Retention retention,
             BiFunction<EventLoop, Consumer<Runnable>, Disk> disk,
+            Tables tables,
             Clock clock,
             Entropy entropy,
             StorageMeters meters,
@@ -44,6 +60,7 @@ final class StorageVerticle extends VerticleBase {
         this.settings = settings;
         this.retention = retention;
         this.disk = disk;
+        this.tables = tables;
         this.clock = clock;
         this.entropy = entropy;
         this.meters = meters;
@@ -52,27 +69,55 @@ final class StorageVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        Consumer<Runnable> owner = task -> context.runOnContext(now -> task.run());
+        if (settings.engine() == EngineType.DISK) {
+            storeThread = new StoreThread("kvorum-store-" + settings.nodeId());
+        }
+        Consumer<Runnable> owner =
+                storeThread != null ? storeThread::execute : task -> context.runOnContext(now -> task.run());
+        Scheduler scheduler = storeThread != null ? storeThread : new VertxScheduler(vertx, context, clock);
         background = new DiskThread("kvorum-disk-" + settings.nodeId(), owner);
-        VertxScheduler scheduler = new VertxScheduler(vertx, context, clock);
-        diskMeters.start(background, scheduler);
+        readers = DiskThread.pool("kvorum-reader-" + settings.nodeId(), READERS, owner);
         Disk opened = disk.apply(((ContextInternal) context).nettyEventLoop(), owner);
-        return StorageService.open(
-                        new StoragePorts(opened, background, clock, scheduler, entropy), settings, retention, meters)
-                .onSuccess(recovered -> {
-                    service = recovered;
-                    meters.watch(
-                            service::keyCount,
-                            service::recordMemory,
-                            service::freeRecordMemory,
-                            service::recordMemoryLimit);
-                    registration = new NodeBus(new VertxBus(vertx), settings.nodeId())
-                            .serve(NodeBus.Part.STORAGE, service::handle);
-                })
-                .onFailure(failure -> {
-                    diskMeters.stop();
-                    background.close();
-                });
+        StoragePorts ports = new StoragePorts(opened, background, clock, scheduler, entropy, tables, readers);
+        return onStore(() -> open(ports)).onSuccess(this::serve).onFailure(failure -> endThreads());
+    }
+
+    private Future<StorageService> open(StoragePorts ports) {
+        diskMeters.start(background, ports.scheduler());
+        return StorageService.open(ports, settings, retention, meters).onFailure(failure -> diskMeters.stop());
+    }
+
+    private void serve(StorageService recovered) {
+        service = recovered;
+        NodeBus bus = new NodeBus(new VertxBus(vertx), settings.nodeId());
+        if (storeThread == null) {
+            meters.watch(
+                    service::keyCount, service::recordMemory, service::freeRecordMemory, service::recordMemoryLimit);
+            registration = bus.serve(NodeBus.Part.STORAGE, service::handle);
+        } else {
+            meters.watchKeys(service::keyCount);
+            StorageQueue queue =
+                    service.queue(storeThread, settings.memory().queueBytes(), retention.longestRequestMillis());
+            registration = bus.serve(NodeBus.Part.STORAGE, queue::handle);
+        }
+    }
+
+    /** Begins the work where the store runs, and brings its result back to this loop. */
+    private <T> Future<T> onStore(Supplier<Future<T>> work) {
+        if (storeThread == null) {
+            return work.get();
+        }
+        Promise<T> done = ((ContextInternal) context).promise();
+        storeThread.execute(() -> Coordinator.guarded(work).onComplete(done));
+        return done.future();
+    }
+
+    private void endThreads() {
+        if (storeThread != null) {
+            storeThread.close();
+        }
+        readers.close();
+        background.close();
     }
 
     /** What was recovered; there once this is deployed. */
@@ -85,8 +130,12 @@ final class StorageVerticle extends VerticleBase {
         if (service == null) {
             return Future.succeededFuture();
         }
-        diskMeters.stop();
         registration.unregister();
-        return service.close().onComplete(closed -> background.close());
+        return onStore(this::close).onComplete(closed -> endThreads());
+    }
+
+    private Future<Void> close() {
+        diskMeters.stop();
+        return service.close();
     }
 }

@@ -20,7 +20,7 @@ class DiskMetersTest {
     private final ManualBackground background = new ManualBackground();
 
     private DiskMeters started(long reserveBytes) {
-        DiskMeters meters = new DiskMeters(registry, disk, reserveBytes);
+        DiskMeters meters = new DiskMeters(registry, disk, () -> 0, reserveBytes);
         meters.start(background, scheduler);
         return meters;
     }

@@ -23,6 +23,7 @@ import io.kvorum.bus.VertxBus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Tables;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.PurgeRequest.Tombstone;
 import io.kvorum.storage.Appended;
@@ -67,10 +68,11 @@ class StorageVerticleTest {
                 NodeOptions.storage(config, false),
                 NodeOptions.retention(config),
                 (loop, owner) -> disk,
+                Tables.NONE,
                 clock,
                 new SeededEntropy(1),
                 new StorageMeters(registry, clock, failure -> {}),
-                new DiskMeters(registry, disk, 0))));
+                new DiskMeters(registry, disk, () -> 0, 0))));
     }
 
     private void write(String text) {
@@ -211,10 +213,11 @@ class StorageVerticleTest {
                 NodeOptions.storage(config, false),
                 NodeOptions.retention(config),
                 (loop, owner) -> new FaultyDisk(),
+                Tables.NONE,
                 clock,
                 new SeededEntropy(1),
                 new StorageMeters(new SimpleMeterRegistry(), clock, failure -> {}),
-                new DiskMeters(new SimpleMeterRegistry(), new FaultyDisk(), 0))));
+                new DiskMeters(new SimpleMeterRegistry(), new FaultyDisk(), () -> 0, 0))));
         clock.advanceMillis(KEEP_MILLIS);
 
         Object answer = await(new NodeBus(new VertxBus(vertx), "node2")

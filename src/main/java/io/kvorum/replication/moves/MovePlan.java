@@ -79,8 +79,10 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return new MovePlan(from, to, List.copyOf(nodes));
     }
 
+    /** A node whose records are on disk tells no memory. */
     private static long usedBytes(NodeStatus status) {
-        return Objects.requireNonNullElse(status.memoryUsedBytes(), 0L);
+        return Objects.requireNonNullElse(
+                status.memoryUsedBytes(), Objects.requireNonNullElse(status.diskUsedBytes(), 0L));
     }
 
     private static String mib(long bytes) {

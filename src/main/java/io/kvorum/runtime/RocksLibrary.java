@@ -1,0 +1,65 @@
+package io.kvorum.runtime;
+
+import io.kvorum.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
+
+/** Loads RocksDB, which is optional. JNI binds to the names of its classes, so no jar of Kvorum holds a relocated copy. */
+final class RocksLibrary {
+    private static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
+
+    private static boolean loaded;
+
+    private RocksLibrary() {}
+
+    /** @throws StorageException IO, with what to do, when it is missing or does not fit this machine */
+    static synchronized void load() {
+        if (loaded) {
+            return;
+        }
+        try {
+            loadNativeCode();
+            loaded = true;
+        } catch (NoClassDefFoundError e) {
+            throw new StorageException(
+                    StorageException.Kind.IO,
+                    "Records on disk need RocksDB: put rocksdbjni.jar beside kvorum.jar, or add the dependency "
+                            + ARTIFACT + " to the application",
+                    e);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            throw new StorageException(
+                    StorageException.Kind.IO,
+                    "RocksDB's native library cannot be loaded (" + e.getMessage() + "): use " + ARTIFACT
+                            + " without a classifier, install libstdc++, and point -Djava.io.tmpdir at a directory where files may be written and executed",
+                    e);
+        }
+    }
+
+    private static void loadNativeCode() throws IOException {
+        try {
+            // The image has it unpacked, because its file system may be read-only.
+            System.loadLibrary(Environment.getJniLibraryName("rocksdb"));
+        } catch (UnsatisfiedLinkError notInstalled) {
+            unpackAndLoad();
+        }
+        RocksDB.loadLibrary();
+    }
+
+    /** RocksDB would delete its copy only at a normal exit, and leave 17 MB behind at each crash. */
+    private static void unpackAndLoad() throws IOException {
+        Path directory = Files.createTempDirectory("kvorum-rocksdb");
+        try {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+        } finally {
+            try {
+                RocksTables.deleteDirectory(directory);
+            } catch (IOException inUse) {
+                // Windows cannot delete a library that is loaded.
+            }
+        }
+    }
+}

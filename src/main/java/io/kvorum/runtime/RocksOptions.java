@@ -1,0 +1,100 @@
+package io.kvorum.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteOptions;
+
+/** How RocksDB is set up. One budget covers write buffers, cached rows, indexes and filters. Closed after its database. */
+final class RocksOptions implements AutoCloseable {
+    static final int WRITE_BUFFERS = 4;
+    /** Kvorum refuses writes from here on. RocksDB's own stalls would hold up reads too, so they begin later. */
+    static final int MAX_LEVEL0_FILES = 20;
+
+    static final long MAX_COMPACTION_DEBT_BYTES = 16L << 30;
+    static final long MAX_COMPACTION_BYTES = 512L << 20;
+
+    private static final long MAX_BUFFER_BYTES = 64L << 20;
+    private static final int BUFFER_PART_OF_BUDGET = 10;
+    /** Few shards, because a row that is larger than its shard cannot be prefetched. */
+    private static final int CACHE_SHARD_BITS = 2;
+
+    private static final double INDEX_SHARE_OF_CACHE = 0.5;
+    private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final int MAX_OPEN_FILES = 4_096;
+    private static final int DELETION_WINDOW = 8_192;
+
+    private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
+    final long bufferBytes;
+    final Options database;
+    /** Kvorum's log has made the rows durable already. */
+    final WriteOptions unlogged = own(new WriteOptions()).setDisableWAL(true);
+
+    final ReadOptions cacheOnly = own(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
+    final FlushOptions waiting = own(new FlushOptions()).setWaitForFlush(true);
+
+    RocksOptions(long budgetBytes, boolean create) {
+        bufferBytes = Math.min(MAX_BUFFER_BYTES, budgetBytes / BUFFER_PART_OF_BUDGET);
+        BlockBasedTableConfig files = files(budgetBytes - WRITE_BUFFERS * bufferBytes);
+        database = own(new Options())
+                .setCreateIfMissing(create)
+                .setErrorIfExists(create)
+                .setTableFormatConfig(files)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setWriteBufferSize(bufferBytes)
+                .setMaxWriteBufferNumber(WRITE_BUFFERS)
+                .setLevel0SlowdownWritesTrigger(2 * MAX_LEVEL0_FILES)
+                .setLevel0StopWritesTrigger(3 * MAX_LEVEL0_FILES)
+                .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
+                .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                // An fsync of the log must not queue behind a whole file.
+                .setBytesPerSync(1 << 20)
+                // Preallocation would take room that nobody has reserved.
+                .setAllowFAllocate(false)
+                .setAvoidFlushDuringShutdown(true)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(1 << 20)
+                .setKeepLogFileNum(2);
+        // Files with many deletion markers are compacted early: that gives room back, and scans need not skip them.
+        database.setTablePropertiesCollectorFactory(
+                List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        DELETION_WINDOW, DELETION_WINDOW / 2, 0.5))));
+    }
+
+    /** Indexes and filters are partitioned and cached, so their memory does not grow with the table. */
+    private BlockBasedTableConfig files(long cacheBytes) {
+        return new BlockBasedTableConfig()
+                .setBlockCache(own(new LRUCache(cacheBytes, CACHE_SHARD_BITS, false, INDEX_SHARE_OF_CACHE)))
+                .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(true)
+                // Stated, so that a newer RocksDB does not by itself write files that the release before cannot read.
+                .setFormatVersion(6);
+    }
+
+    private <T extends AbstractNativeReference> T own(T resource) {
+        owned.push(resource);
+        return resource;
+    }
+
+    @Override
+    public void close() {
+        owned.forEach(AbstractNativeReference::close);
+    }
+}

@@ -1,0 +1,113 @@
+package io.kvorum.runtime;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.port.Tables;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The tables of a data directory, each in a folder of its own. RocksDB is loaded only when one is opened. Callable from any thread. */
+public final class RocksTables implements Tables, AutoCloseable {
+    private final Path directory;
+    private final long budgetBytes;
+    private final Map<Long, RocksTable> open = new HashMap<>();
+
+    /** @param budgetBytes native memory of an open table */
+    public RocksTables(Path directory, long budgetBytes) {
+        this.directory = directory;
+        this.budgetBytes = budgetBytes;
+    }
+
+    private Path path(long number) {
+        return directory.resolve(Tables.name(number));
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    @Override
+    public List<Long> list() throws IOException {
+        return Tables.numbers(
+                files(directory).stream().map(file -> file.getFileName().toString()));
+    }
+
+    /** What the tables take on the disk. A file that goes meanwhile counts as empty. */
+    public long bytes() throws IOException {
+        long bytes = 0;
+        for (long number : list()) {
+            bytes += files(path(number)).stream()
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+        return bytes;
+    }
+
+    @Override
+    public synchronized Table create(long number) throws IOException {
+        RocksLibrary.load();
+        Files.createDirectory(path(number), OwnerOnly.directory(directory));
+        open.put(number, new RocksTable(path(number), budgetBytes, true));
+        return open.get(number);
+    }
+
+    @Override
+    public synchronized Table open(long number) throws IOException {
+        requireManifest(path(number));
+        RocksLibrary.load();
+        open.put(number, new RocksTable(path(number), budgetBytes, false));
+        return open.get(number);
+    }
+
+    /** RocksDB reports these as plain I/O errors, past which no salvage goes. */
+    private static void requireManifest(Path folder) throws IOException {
+        Path current = folder.resolve("CURRENT");
+        if (Files.notExists(current)) {
+            throw new DamagedTableException("the folder or its file CURRENT is missing", null);
+        }
+        String manifest = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
+        if (!manifest.matches("MANIFEST-[0-9]+") || Files.notExists(folder.resolve(manifest))) {
+            throw new DamagedTableException("the manifest that its file CURRENT names is missing", null);
+        }
+    }
+
+    @Override
+    public synchronized void delete(long number) throws IOException {
+        closeTable(number);
+        deleteDirectory(path(number));
+    }
+
+    static void deleteDirectory(Path flat) throws IOException {
+        for (Path file : files(flat)) {
+            Files.delete(file);
+        }
+        Files.delete(flat);
+    }
+
+    @Override
+    public synchronized void setAside(long number, String ending) throws IOException {
+        closeTable(number);
+        Files.move(path(number), directory.resolve(Tables.name(number) + ending));
+    }
+
+    private void closeTable(long number) {
+        RocksTable table = open.remove(number);
+        if (table != null) {
+            table.close();
+        }
+    }
+
+    /** Closes the open tables, without a flush. Blocks. */
+    @Override
+    public synchronized void close() {
+        List.copyOf(open.keySet()).forEach(this::closeTable);
+    }
+}

@@ -1,0 +1,48 @@
+package io.kvorum.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.TestNodes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A whole node on real RocksDB. */
+class DiskNodeTest {
+    @TempDir
+    Path directory;
+
+    private String engine;
+
+    @Test
+    void a_node_keeps_its_keys_over_restarts_with_either_engine() {
+        List<String> engines = List.of("memory", "disk", "disk", "memory");
+        try (TestNodes nodes = new TestNodes(directory).withOwn(id -> List.of("storage.engine=" + engine))) {
+            for (int life = 0; life < engines.size(); life++) {
+                engine = engines.get(life);
+                if (life == 0) {
+                    nodes.start(1);
+                } else {
+                    nodes.stop("node1");
+                    nodes.start("node1");
+                }
+                NodeApi api = NodeApi.onLoopback(nodes.node("node1").port());
+                api.put("kept" + life, "v" + life);
+                api.put("deleted" + life, "v");
+                api.delete("deleted" + life);
+
+                for (int i = 0; i <= life; i++) {
+                    assertThat(api.get("kept" + i).value()).isEqualTo("v" + i);
+                    assertThat(api.get("deleted" + i).status()).isEqualTo(404);
+                }
+                assertThat(api.ask("/kv").text())
+                        .contains("kept0", "kept" + life)
+                        .doesNotContain("deleted");
+                assertThat(Files.exists(directory.resolve("node1/table-1"))).isEqualTo(engine.equals("disk"));
+            }
+        }
+    }
+}

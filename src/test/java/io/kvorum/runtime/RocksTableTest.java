@@ -1,0 +1,144 @@
+package io.kvorum.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.port.Tables;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.disk.StoreContract;
+import io.kvorum.storage.disk.TableCopy;
+import io.kvorum.testing.Futures;
+import io.kvorum.testing.InlineBackground;
+import io.kvorum.testing.TableContract;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RocksTableTest extends TableContract {
+    private static final int RECORDS = 2_000;
+
+    @TempDir
+    Path directory;
+
+    private RocksTables tables;
+
+    @Override
+    protected Tables restart() {
+        close();
+        tables = new RocksTables(directory, 16 << 20);
+        return tables;
+    }
+
+    @AfterEach
+    void close() {
+        if (tables != null) {
+            tables.close();
+        }
+    }
+
+    private DiskStore create() throws IOException {
+        return DiskStore.create(1, restart().create(1), "a", new InlineBackground());
+    }
+
+    /** Writes records that do not compress, and returns the one file that holds them. */
+    private Path fill() throws IOException {
+        DiskStore store = create();
+        Random random = new Random(1);
+        byte[] value = new byte[100];
+        for (int i = 0; i < RECORDS; i++) {
+            random.nextBytes(value);
+            store.put(Versions.first("k" + i, "a", 1, HexFormat.of().formatHex(value)));
+        }
+        store.table().flush();
+        close();
+        return file(".sst");
+    }
+
+    private Path file(String partOfName) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(Tables.name(1)))) {
+            return files.filter(file -> file.getFileName().toString().contains(partOfName))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void a_store_in_it_answers_as_the_memory_store_does() throws IOException {
+        DiskStore store = create();
+        StoreContract contract = new StoreContract(store, new Random(2));
+        for (int round = 0; round < 6; round++) {
+            contract.changeAndCompare();
+            store.table().flush();
+        }
+    }
+
+    @Test
+    void a_row_is_cached_once_it_was_read() throws IOException {
+        fill();
+        Table table = restart().open(1);
+        byte[] row = {'r', 'k', '7'};
+
+        assertThat(table.isCached(row)).isFalse();
+        assertThat(table.get(row)).isNotNull();
+        assertThat(table.isCached(row)).isTrue();
+        assertThat(table.isBehind()).isFalse();
+    }
+
+    @Test
+    void a_flipped_bit_is_reported_and_a_copy_loses_only_its_block() throws IOException {
+        Path file = fill();
+        byte[] content = Files.readAllBytes(file);
+        content[content.length / 2] ^= 1;
+        Files.write(file, content);
+        List<Record> copied = new ArrayList<>();
+        List<String> damage = new ArrayList<>();
+
+        TableCopy copy = new TableCopy(restart().open(1), copied::add, damage::add);
+        boolean done = false;
+        while (!done) {
+            done = copy.step();
+        }
+
+        assertThat(copied).hasSizeBetween(RECORDS - 20, RECORDS - 1);
+        assertThat(damage).filteredOn(what -> what.startsWith("key ")).hasSize(RECORDS - copied.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".sst", "MANIFEST", "CURRENT"})
+    void a_missing_file_is_damage(String name) throws IOException {
+        fill();
+        Files.delete(file(name));
+
+        assertThatThrownBy(() -> restart().open(1)).isInstanceOf(DamagedTableException.class);
+    }
+
+    @Test
+    void calls_on_an_event_loop_or_after_closing_are_refused() throws IOException {
+        Table table = restart().create(1);
+        Vertx vertx = Vertx.vertx();
+        try {
+            Future<String> deployed = vertx.deployVerticle(context -> Future.succeededFuture(table.get(new byte[1])));
+            assertThat(Futures.failure(deployed, IllegalStateException.class)).hasMessageContaining("event loop");
+        } finally {
+            Futures.await(vertx.close());
+        }
+        close();
+        assertThatThrownBy(() -> table.get(new byte[1])).hasMessageContaining("closed");
+    }
+}
