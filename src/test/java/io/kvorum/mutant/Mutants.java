@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 final class Mutants {
     static final List<Mutant> ALL = Stream.of(
                     StorageMutants.ALL,
+                    DiskMutants.ALL,
                     VersionMutants.ALL,
                     QuorumMutants.ALL,
                     MemberMutants.ALL,

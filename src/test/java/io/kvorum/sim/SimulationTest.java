@@ -181,6 +181,12 @@ class SimulationTest {
         assertThat(report.coverage().times("read while a loss may go unseen")).isPositive();
     }
 
+    /** The default seeds keep all records in memory. */
+    @Test
+    void a_cluster_of_both_engines_keeps_every_promise() {
+        Simulation.run(1, Tuning.draw(1), null).coverage().requireAll("read stalled", "store stalled");
+    }
+
     static LongStream repeatedSeeds() {
         return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
     }

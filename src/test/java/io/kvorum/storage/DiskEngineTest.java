@@ -51,6 +51,17 @@ class DiskEngineTest {
     }
 
     @Test
+    void the_table_shows_a_write_only_when_the_log_has_it() {
+        StorageRig rig = filled(ON_DISK);
+
+        rig.append("new", "v");
+        assertThat(rig.value("new")).isNull();
+
+        rig.settle();
+        assertThat(rig.value("new")).isEqualTo("v");
+    }
+
+    @Test
     void power_may_go_at_any_operation_of_a_first_start_of_writes_and_of_checkpoints() {
         Random random = new Random(1);
         boolean crashed = true;

@@ -1,0 +1,50 @@
+package io.kvorum.mutant;
+
+import io.kvorum.check.Violation.Promise;
+import java.util.List;
+
+/** Records on disk. */
+final class DiskMutants {
+    private static final String ENGINE = "storage/StorageEngine.java";
+    private static final String STORE = "storage/disk/DiskStore.java";
+    private static final String TEST = "storage.DiskEngineTest#";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
+                    .in(ENGINE, "table.requireRoom();", "table.requireRoom(); store.put(record);")
+                    .caughtByTest(
+                            TEST + "the_table_shows_a_write_only_when_the_log_has_it",
+                            "a write whose outcome is unknown may be seen"),
+            Mutant.of(
+                            "table-not-flushed-by-a-checkpoint",
+                            "A checkpoint deletes segments without a flush of the table.")
+                    .in("storage/SnapshotRun.java", "onDisk.table().flush();", "")
+                    .caughtByTunedSeed(1, Promise.STARTS_AGAIN),
+            Mutant.of(
+                            "table-overwritten-by-the-replay",
+                            "Recovery puts the log's records into the table without merging them.")
+                    .in("storage/Recovery.java", "store().merge(record, settings.policy());", "store().put(record);")
+                    .caughtByTest(
+                            TEST + "a_table_that_is_ahead_of_an_unsynced_log_keeps_its_newer_records",
+                            "simulated nodes sync each commit"),
+            Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
+                    .in("storage/TableGuard.java", "store.table().isBehind()", "false")
+                    .caughtByTest(
+                            TEST + "a_table_that_is_behind_refuses_a_write_before_the_log_has_it",
+                            "a simulated table needs no compaction"),
+            Mutant.of("table-hides-refused-rows", "Reads miss acknowledged records for which the table had no room.")
+                    .in(
+                            "storage/disk/OverlayTable.java",
+                            "row != null ? row.value() : table.get(key)",
+                            "table.get(key)")
+                    .caughtByTest(
+                            TEST + "a_full_table_shows_what_was_acknowledged_refuses_more_and_recovers_by_itself",
+                            "other replicas mostly have them"),
+            Mutant.of("table-older-than-its-checkpoint-opens", "A table opens that lacks what deleted segments held.")
+                    .in(STORE, "summary.checkpoint() < firstSegment", "false")
+                    .caughtByTest(
+                            TEST + "a_table_that_is_old_or_missing_is_refused",
+                            "simulated operators restore whole directories"));
+
+    private DiskMutants() {}
+}
