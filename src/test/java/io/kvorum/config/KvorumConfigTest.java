@@ -35,6 +35,7 @@ class KvorumConfigTest {
                         "quorum",
                         "conflicts",
                         "repair",
+                        "storage",
                         "wal",
                         "snapshot",
                         "tombstones",

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data directories that released builds left open whole. Those of another build are written by its jar: see {@link Release}. */
@@ -64,6 +65,21 @@ class StoredNodesTest {
             }
             keys.write("today: ", apis);
             keys.assertFound("today: ", apis.get(0));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_killed_node_is_converted_to_the_disk_engine_and_back(Release build) throws IOException {
+        new StoredNodes(build, 1, true).unpack(directory);
+        for (String engine : List.of("disk", "memory")) {
+            List<String> settings = new ArrayList<>(build.keys().settings());
+            settings.addAll(List.of("quorum.n=1", "storage.engine=" + engine));
+            try (TestNodes nodes = new TestNodes(directory).with(settings.toArray(String[]::new))) {
+                nodes.start(1);
+                NodeApi api = new NodeApi(URI.create(nodes.url("node1", "/")));
+                StoredNodes.SETS.forEach(set -> build.keys().assertFound(set, api));
+            }
         }
     }
 }

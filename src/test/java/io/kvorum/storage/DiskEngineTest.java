@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +23,6 @@ class DiskEngineTest {
     private static final StorageSettings ON_DISK = StorageRig.settings().with(EngineType.DISK);
     private static final StorageSettings SALVAGING = StorageRig.salvaging().with(EngineType.DISK);
     private static final String TABLE = Tables.name(1);
-    private static final Predicate<byte[]> ROW_OF_K3 = row -> Arrays.equals(row, new byte[] {'r', 'k', '3'});
 
     private final FaultyDisk disk = new FaultyDisk();
     private final Journal journal = new Journal();
@@ -43,6 +41,10 @@ class DiskEngineTest {
             }
         }
         return rig;
+    }
+
+    private static boolean isRowOfK3(byte[] row) {
+        return Arrays.equals(row, new byte[] {'r', 'k', '3'});
     }
 
     private static void assertCode(Throwable failure, FailureCode code) {
@@ -199,7 +201,7 @@ class DiskEngineTest {
     @Test
     void a_damaged_row_stops_the_node_when_it_is_read() {
         StorageRig rig = filled(ON_DISK);
-        rig.tables.latest().damage(ROW_OF_K3);
+        rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
 
         assertThatThrownBy(() -> rig.held("k3")).isInstanceOf(KvorumException.class);
 
@@ -213,7 +215,7 @@ class DiskEngineTest {
         rig.settle();
         assertThat(rig.fatal).isNull();
 
-        rig.tables.latest().damage(ROW_OF_K3);
+        rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
         rig.clock.advanceMillis(TableGuard.LONGEST_SCRUB_PAUSE_MILLIS);
         rig.settle();
 
@@ -249,7 +251,7 @@ class DiskEngineTest {
         Map<String, Record> held = Journal.held(filled(ON_DISK).engine);
         held.remove("k3");
 
-        StorageRig salvaged = StorageRig.start(disk, SALVAGING.with(engine), journal, ROW_OF_K3)
+        StorageRig salvaged = StorageRig.start(disk, SALVAGING.with(engine), journal, DiskEngineTest::isRowOfK3)
                 .opened();
 
         assertThat(String.join(" ", salvaged.notices)).contains("key \"k3\"", TABLE + ".damaged-");
