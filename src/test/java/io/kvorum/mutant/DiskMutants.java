@@ -19,7 +19,7 @@ final class DiskMutants {
                             "table-not-flushed-by-a-checkpoint",
                             "A checkpoint deletes segments without a flush of the table.")
                     .in("storage/SnapshotRun.java", "onDisk.table().flush();", "")
-                    .caughtByTunedSeed(1, Promise.STARTS_AGAIN),
+                    .caughtByTunedSeed(3, Promise.STARTS_AGAIN),
             Mutant.of(
                             "table-overwritten-by-the-replay",
                             "Recovery puts the log's records into the table without merging them.")
