@@ -38,6 +38,9 @@ public interface Table {
     /** Makes all batches so far durable. It may take seconds, and batches may be applied meanwhile. */
     void flush() throws IOException;
 
+    /** Gives back the room of rows that were replaced or removed. It may take hours, and batches may be applied meanwhile. */
+    void compact() throws IOException;
+
     /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
     boolean isBehind();
 

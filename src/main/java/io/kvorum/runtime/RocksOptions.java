@@ -6,6 +6,7 @@ import java.util.List;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
@@ -44,6 +45,10 @@ final class RocksOptions implements AutoCloseable {
 
     final ReadOptions cacheOnly = own(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     final FlushOptions waiting = own(new FlushOptions()).setWaitForFlush(true);
+    /** By default, files that can simply be moved to the last level keep their dead rows. */
+    final CompactRangeOptions allLevels = own(new CompactRangeOptions())
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
 
     RocksOptions(long budgetBytes, boolean create) {
         bufferBytes = Math.min(MAX_BUFFER_BYTES, budgetBytes / BUFFER_PART_OF_BUDGET);

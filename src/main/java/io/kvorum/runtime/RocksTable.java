@@ -145,6 +145,15 @@ final class RocksTable implements Table {
         sample();
     }
 
+    @Override
+    public void compact() throws IOException {
+        call(() -> {
+            db.compactRange(db.getDefaultColumnFamily(), null, null, options.allLevels);
+            return null;
+        });
+        sample();
+    }
+
     private void sample() {
         try {
             fileBytes = property("live-sst-files-size");
@@ -175,8 +184,9 @@ final class RocksTable implements Table {
                 + Math.min(fileBytes, RocksOptions.MAX_COMPACTION_BYTES);
     }
 
-    /** Waits for calls under way; later ones fail. It does not flush. */
+    /** Ends compactions and waits for other calls; later ones fail. It does not flush. To be called once. */
     void close() {
+        db.cancelAllBackgroundWork(false);
         closing.writeLock().lock();
         try {
             closed = true;

@@ -18,12 +18,20 @@ import java.util.function.Consumer;
 final class TableGuard {
     static final long RETRY_MILLIS = 1_000;
     static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
+    static final int LEAST_FREED_BYTES = 8 << 20;
+    /** A compaction rewrites the whole table, so it waits until this part of it is free. */
+    private static final int LEAST_FREED_PART = 4;
+
+    private static final long COMPACTION_RETRY_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final long SCRUB_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     private final DiskStore store;
     private final StoragePorts ports;
     private final Consumer<Throwable> fatal;
     private boolean stopped;
+    private boolean compacting;
+    /** The greatest length of all records since the last compaction began. */
+    private long peakBytes;
 
     /** @param fatal hears that the table cannot be trusted any more */
     TableGuard(DiskStore store, StoragePorts ports, Consumer<Throwable> fatal) {
@@ -33,6 +41,7 @@ final class TableGuard {
     }
 
     void start() {
+        peakBytes = store.bytes();
         store.onFailure(cause -> {
             fail(cause);
             return new KvorumException(FailureCode.NOT_READY, "The node's disk failed, it is stopping");
@@ -77,11 +86,42 @@ final class TableGuard {
 
     private void retry() {
         try {
-            store.retry();
+            if (store.retry()) {
+                compactIfShrunk();
+            }
             later(RETRY_MILLIS, this::retry);
         } catch (IOException e) {
             fail(e);
         }
+    }
+
+    /** The table compacts by itself only as it is written to. Tombstones are too small for that, and a full disk takes nothing else. */
+    private void compactIfShrunk() {
+        peakBytes = Math.max(peakBytes, store.bytes());
+        if (compacting || peakBytes - store.bytes() < Math.max(LEAST_FREED_BYTES, peakBytes / LEAST_FREED_PART)) {
+            return;
+        }
+        long peakBefore = peakBytes;
+        peakBytes = store.bytes();
+        compacting = true;
+        ports.readers()
+                .run(
+                        () -> {
+                            store.table().compact();
+                            return null;
+                        },
+                        done -> compacting = false,
+                        cause -> notCompacted(cause, peakBefore));
+    }
+
+    /** A compaction that fails loses nothing. If the table cannot go on, its next batch says so. */
+    private void notCompacted(Throwable cause, long peakBefore) {
+        if (cause instanceof DamagedTableException) {
+            fail(cause);
+            return;
+        }
+        peakBytes = Math.max(peakBytes, peakBefore);
+        later(COMPACTION_RETRY_MILLIS, () -> compacting = false);
     }
 
     private void scrubLater() {

@@ -89,6 +89,22 @@ class RocksTableTest extends TableContract {
     }
 
     @Test
+    void a_compaction_gives_back_the_room_of_a_replaced_row() throws IOException {
+        Table table = restart().create(1);
+        byte[] large = new byte[1 << 20];
+        new Random(1).nextBytes(large);
+        table.apply(List.of(new Table.Row(new byte[1], large)));
+        table.flush();
+        table.apply(List.of(new Table.Row(new byte[1], new byte[1])));
+        assertThat(tables.bytes()).isGreaterThan(large.length);
+
+        table.compact();
+        close();
+
+        assertThat(tables.bytes()).isLessThan(large.length / 4);
+    }
+
+    @Test
     void a_row_is_cached_once_it_was_read() throws IOException {
         fill();
         Table table = restart().open(1);

@@ -10,6 +10,7 @@ import io.kvorum.testing.FaultyDisk;
 import io.kvorum.version.Record;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -185,6 +186,21 @@ class DiskEngineTest {
         assertCode(rig.put("refused", "v"), FailureCode.OVERLOADED);
 
         assertThat(rig.restart(disk).opened().held("refused")).isNull();
+    }
+
+    @Test
+    void the_table_is_compacted_once_when_much_was_deleted() {
+        StorageRig rig = start(disk, ON_DISK);
+        List<Integer> compactions = new ArrayList<>();
+
+        for (String value : Arrays.asList("v".repeat(TableGuard.LEAST_FREED_BYTES + 100), null, "small", null)) {
+            assertThat(rig.put("k", value)).isNull();
+            rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
+            rig.settle();
+            compactions.add(rig.tables.latest().compactions());
+        }
+
+        assertThat(compactions).containsExactly(0, 1, 1, 1);
     }
 
     @Test

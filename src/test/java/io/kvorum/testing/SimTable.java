@@ -28,6 +28,7 @@ public final class SimTable implements Table {
     private boolean isFull;
     private boolean isBehind;
     private long rowsRead;
+    private int compactions;
 
     SimTable(Disk disk, String file, Random random) {
         this.disk = disk;
@@ -121,6 +122,15 @@ public final class SimTable implements Table {
         isFull = true;
         Durable.replace(disk, file, content);
         isFull = false;
+    }
+
+    @Override
+    public void compact() {
+        compactions++;
+    }
+
+    public int compactions() {
+        return compactions;
     }
 
     @Override

@@ -85,6 +85,11 @@ final class OverlayTable implements Table {
     }
 
     @Override
+    public void compact() throws IOException {
+        table.compact();
+    }
+
+    @Override
     public boolean isBehind() {
         return table.isBehind();
     }
