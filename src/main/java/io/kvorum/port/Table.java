@@ -12,12 +12,17 @@ import java.util.List;
  * DamagedTableException}, never as a missing row.
  */
 public interface Table {
+    /** See {@link #getIfCached}. */
+    byte[] NOT_CACHED = {};
 
     /** The row's value, null when there is no such row. */
     byte[] get(byte[] key) throws IOException;
 
-    /** Whether {@link #get} would answer without reading the disk. Only a hint. */
-    boolean isCached(byte[] key);
+    /** As {@link #get} if that need not read the disk. Otherwise, and in doubt, the very array {@link #NOT_CACHED}. */
+    byte[] getIfCached(byte[] key) throws IOException;
+
+    /** How much heap the owner should spend on rows that it has decoded. */
+    long heapCacheBytes();
 
     /**
      * Shows rows in order, until the visitor has had enough.
@@ -63,7 +68,18 @@ public interface Table {
     /** Sees the rows of a scan. It may keep the arrays and read the table, but changes neither. */
     @FunctionalInterface
     interface RowVisitor {
+        /** Removed rows leave markers until a compaction, and a scan must pass each of them. */
+        int MARKERS_PER_REPORT = 256;
+
         /** Returns whether it wants more rows. */
         boolean visit(byte[] key, byte[] value) throws IOException;
+
+        /**
+         * The scan has passed {@link #MARKERS_PER_REPORT} deletion markers, of which this is the last. Returns whether it should go on;
+         * if not, it ends as if it had shown this row.
+         */
+        default boolean skipped(byte[] key) {
+            return true;
+        }
     }
 }

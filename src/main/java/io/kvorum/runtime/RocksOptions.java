@@ -13,8 +13,6 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.ReadTier;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
@@ -33,6 +31,7 @@ final class RocksOptions implements AutoCloseable {
     private static final int CACHE_SHARD_BITS = 2;
 
     private static final double INDEX_SHARE_OF_CACHE = 0.5;
+    private static final double FILTER_SHARE_OF_BUFFER = 0.02;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int MAX_OPEN_FILES = 4_096;
     private static final int DELETION_WINDOW = 8_192;
@@ -43,7 +42,6 @@ final class RocksOptions implements AutoCloseable {
     /** Kvorum's log has made the rows durable already. */
     final WriteOptions unlogged = own(new WriteOptions()).setDisableWAL(true);
 
-    final ReadOptions cacheOnly = own(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     final FlushOptions waiting = own(new FlushOptions()).setWaitForFlush(true);
     /** By default, files that can simply be moved to the last level keep their dead rows. */
     final CompactRangeOptions allLevels = own(new CompactRangeOptions())
@@ -59,6 +57,10 @@ final class RocksOptions implements AutoCloseable {
                 .setTableFormatConfig(files)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setWriteBufferSize(bufferBytes)
+                // Each write reads its key first, which is mostly in no write buffer.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(FILTER_SHARE_OF_BUFFER)
+                .setAllowConcurrentMemtableWrite(false)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS)
                 .setLevel0SlowdownWritesTrigger(2 * MAX_LEVEL0_FILES)
                 .setLevel0StopWritesTrigger(3 * MAX_LEVEL0_FILES)

@@ -11,17 +11,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.rocksdb.ReadOptions;
+import org.rocksdb.Holder;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /** A table in RocksDB: one column family, and no log of its own. {@link RocksLibrary} must be loaded before this class is. */
 final class RocksTable implements Table {
-    private static final byte[] NO_ROOM_FOR_A_VALUE = {};
+    /** Enough for the requests under way. Entries of a larger cache would live long enough to burden the garbage collector. */
+    private static final int HEAP_CACHE_BYTES = 8 << 20;
     /** Asking for the backlog takes RocksDB's central lock, so it is done only after so many bytes. */
     private static final int SAMPLE_BYTES = 128 << 10;
 
@@ -83,34 +82,26 @@ final class RocksTable implements Table {
     }
 
     @Override
-    public boolean isCached(byte[] key) {
-        try {
-            call(() -> db.get(options.cacheOnly, key, NO_ROOM_FOR_A_VALUE));
-            return true;
-        } catch (IOException needsTheDisk) {
-            return false;
-        }
+    public byte[] getIfCached(byte[] key) throws IOException {
+        // A get from the cache alone would report a miss by an exception, which costs as much as the read.
+        return call(() -> {
+            Holder<byte[]> value = new Holder<>();
+            if (!db.keyMayExist(key, value)) {
+                // It says no after an error too, and damage must not pass for a missing row.
+                return db.get(key);
+            }
+            return value.getValue() == null || value.getValue().length == 0 ? NOT_CACHED : value.getValue();
+        });
+    }
+
+    @Override
+    public long heapCacheBytes() {
+        return HEAP_CACHE_BYTES;
     }
 
     @Override
     public byte[] scan(byte[] from, byte[] to, RowVisitor rows) throws IOException {
-        return Arrays.compareUnsigned(from, to) >= 0 ? null : call(() -> iterate(from, to, rows));
-    }
-
-    private byte[] iterate(byte[] from, byte[] to, RowVisitor rows) throws RocksDBException, IOException {
-        try (Slice end = new Slice(to);
-                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
-                RocksIterator iterator = db.newIterator(bounded)) {
-            for (iterator.seek(from); iterator.isValid(); iterator.next()) {
-                byte[] key = iterator.key();
-                if (!rows.visit(key, iterator.value())) {
-                    return Table.after(key);
-                }
-            }
-            // A damaged block ends the loop just as the last row does.
-            iterator.status();
-            return null;
-        }
+        return Arrays.compareUnsigned(from, to) >= 0 ? null : call(() -> new RocksScan(db, from, rows).until(to));
     }
 
     @Override

@@ -40,6 +40,8 @@ final class Recovery {
     private final long freshSeed;
     private final List<String> notices = new ArrayList<>();
     private final Set<String> damagedFiles = new LinkedHashSet<>();
+    /** What this step has read from the log for a store on disk. */
+    private final List<Record> unmerged = new ArrayList<>();
 
     private boolean prepared;
     private StartingStore starting;
@@ -137,7 +139,12 @@ final class Recovery {
             file = starting.step();
         } else if (scanner != null) {
             file = scanner.name();
-            if (Reading.on(file, scanner::step, STEP_BYTES)) {
+            boolean ended = Reading.on(file, scanner::step, STEP_BYTES);
+            if (starting.store() instanceof DiskStore onDisk) {
+                onDisk.mergeAll(unmerged, settings.policy());
+                unmerged.clear();
+            }
+            if (ended) {
                 endSegment();
             }
         } else if (nextSegment < segments.size()) {
@@ -269,7 +276,11 @@ final class Recovery {
     }
 
     private void replay(Record record) {
-        store().merge(record, settings.policy());
+        if (scanner != null && store() instanceof DiskStore) {
+            unmerged.add(record);
+        } else {
+            store().merge(record, settings.policy());
+        }
         maxTimestamp = maxTimestamp.max(record.versioned().maxTimestamp());
         if (identity != null) {
             maxOwnCounter = Math.max(maxOwnCounter, record.versioned().context().get(identity.actor()));

@@ -23,10 +23,15 @@ final class DiskMutants {
             Mutant.of(
                             "table-overwritten-by-the-replay",
                             "Recovery puts the log's records into the table without merging them.")
-                    .in("storage/Recovery.java", "store().merge(record, settings.policy());", "store().put(record);")
+                    .in(STORE, "record -> merge(record, policy)", "this::put")
                     .caughtByTest(
                             TEST + "a_table_that_is_ahead_of_an_unsynced_log_keeps_its_newer_records",
                             "simulated nodes sync each commit"),
+            Mutant.of("table-prefetch-outlives-a-write", "A prefetched record replaces a newer one in the cache.")
+                    .in("storage/disk/RecordCache.java", "reads.remove(key);", "")
+                    .caughtByTest(
+                            "storage.disk.RecordCacheTest#a_prefetch_does_not_undo_a_change_that_overtook_it",
+                            "a commit rarely lands during a read of its key"),
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
                     .in("storage/TableGuard.java", "store.table().isBehind()", "false")
                     .caughtByTest(

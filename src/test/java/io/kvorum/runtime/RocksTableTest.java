@@ -9,6 +9,8 @@ import io.kvorum.port.Tables;
 import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.disk.StoreContract;
 import io.kvorum.storage.disk.TableCopy;
+import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedKey;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.InlineBackground;
 import io.kvorum.testing.TableContract;
@@ -110,10 +112,47 @@ class RocksTableTest extends TableContract {
         Table table = restart().open(1);
         byte[] row = {'r', 'k', '7'};
 
-        assertThat(table.isCached(row)).isFalse();
+        assertThat(table.getIfCached(row)).isSameAs(Table.NOT_CACHED);
         assertThat(table.get(row)).isNotNull();
-        assertThat(table.isCached(row)).isTrue();
+        assertThat(table.getIfCached(row)).isEqualTo(table.get(row));
         assertThat(table.isBehind()).isFalse();
+    }
+
+    @Test
+    void the_cache_never_shows_a_row_that_an_uncached_file_has_replaced() throws IOException {
+        fill();
+        Table table = restart().open(1);
+        byte[] replaced = {'r', 'k', '7'};
+        byte[] removed = {'r', 'k', '8'};
+        table.get(replaced);
+        table.get(removed);
+
+        table.apply(List.of(new Table.Row(replaced, new byte[1]), new Table.Row(removed, null)));
+        table.flush();
+
+        assertThat(table.getIfCached(replaced)).isSameAs(Table.NOT_CACHED);
+        assertThat(table.getIfCached(removed)).isSameAs(Table.NOT_CACHED);
+    }
+
+    @Test
+    void a_page_ends_among_deletion_markers_and_the_next_ones_miss_no_key() throws IOException {
+        DiskStore store = create();
+        List<String> kept = List.of("k10000", "k10300", "k15999");
+        for (int i = 10_000; i < 16_000; i++) {
+            store.put(Versions.first("k" + i, "a", 1, "v"));
+            store.put(Versions.first("k" + i, "b", 2, kept.contains("k" + i) ? "v" : null));
+        }
+        List<KeyPage> pages = new ArrayList<>();
+
+        String after = "";
+        while (after != null && pages.size() < 100) {
+            KeyPage page = store.list("k", null, after, 10, 1_000, 9).get();
+            pages.add(page);
+            after = page.upTo();
+        }
+
+        assertThat(pages).hasSizeBetween(2, 10);
+        assertThat(pages).flatMap(KeyPage::keys).map(ListedKey::key).isEqualTo(kept);
     }
 
     @Test

@@ -84,8 +84,14 @@ public final class SimTable implements Table {
     }
 
     @Override
-    public boolean isCached(byte[] key) {
-        return random.nextInt(3) > 0;
+    public byte[] getIfCached(byte[] key) throws IOException {
+        return random.nextInt(3) > 0 ? get(key) : NOT_CACHED;
+    }
+
+    /** A few records, so that a few keys are enough for hits and misses. */
+    @Override
+    public long heapCacheBytes() {
+        return 4_096;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.storage.table.Walk;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
@@ -44,6 +45,7 @@ public final class DiskStore implements Store {
     private final Summary summary;
     private final Packer packer = new Packer();
     private final TableDigests digests = new TableDigests();
+    private final RecordCache cache;
     private final TablePrefetcher prefetcher;
     private Function<IOException, RuntimeException> failed = UncheckedIOException::new;
     private long removedBytes;
@@ -58,7 +60,8 @@ public final class DiskStore implements Store {
         this.number = number;
         this.table = new OverlayTable(table);
         this.summary = summary;
-        this.prefetcher = new TablePrefetcher(this.table, digests, readers);
+        this.cache = new RecordCache(table.heapCacheBytes());
+        this.prefetcher = new TablePrefetcher(this.table, cache, digests, readers);
     }
 
     /**
@@ -105,10 +108,15 @@ public final class DiskStore implements Store {
 
     @Override
     public Record get(String key) {
-        return call(() -> {
+        if (cache.contains(key)) {
+            return cache.get(key);
+        }
+        Record record = call(() -> {
             byte[] line = table.get(Rows.record(key));
             return line == null ? null : Rows.decode(key, line);
         });
+        cache.put(key, record);
+        return record;
     }
 
     @Override
@@ -131,6 +139,13 @@ public final class DiskStore implements Store {
             change(record.key(), inBatch != null ? inBatch : get(record.key()), record, batch);
         }
         apply(batch);
+        latest.forEach(cache::put);
+    }
+
+    /** {@link #merge} for each, while the readers fetch the former records: one cold read after the other would take minutes. */
+    public void mergeAll(List<Record> records, ConflictPolicy policy) {
+        prefetcher.readAhead(records.stream().map(Record::key).distinct().toList());
+        records.forEach(record -> merge(record, policy));
     }
 
     /** @throws KvorumException DISK_FULL while the table {@link #isFull}: each removal would take memory */
@@ -146,6 +161,7 @@ public final class DiskStore implements Store {
         List<Table.Row> batch = new ArrayList<>();
         change(key, held.record(), null, batch);
         apply(batch);
+        cache.put(key, null);
         removedBytes += held.length();
         return true;
     }

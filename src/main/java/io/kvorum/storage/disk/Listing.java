@@ -48,6 +48,10 @@ final class Listing {
         while (from != null && !isFull && slice.hasRoom()) {
             skipTo = null;
             byte[] next = slice.records(from, to, key -> true, this::visit);
+            if (next != null && !isFull) {
+                // The slice may have ended among deletion markers, far behind the last record.
+                upTo = Rows.keyOf(Arrays.copyOf(next, next.length - 1));
+            }
             from = skipTo != null ? skipTo : next;
         }
         upTo = from == null ? null : upTo;

@@ -80,8 +80,13 @@ final class OverlayTable implements Table {
     }
 
     @Override
-    public boolean isCached(byte[] key) {
-        return table.isCached(key);
+    public byte[] getIfCached(byte[] key) throws IOException {
+        return refused.containsKey(key) ? get(key) : table.getIfCached(key);
+    }
+
+    @Override
+    public long heapCacheBytes() {
+        return table.heapCacheBytes();
     }
 
     @Override

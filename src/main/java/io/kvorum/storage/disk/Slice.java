@@ -41,10 +41,19 @@ final class Slice {
     /** As {@link Table#scan}, but it also stops when the slice is full. */
     byte[] rows(byte[] from, byte[] to, Table.RowVisitor visitor) throws IOException {
         rows += ROWS_PER_SEEK;
-        return table.scan(from, to, (row, value) -> {
-            rows++;
-            bytes += row.length + value.length;
-            return visitor.visit(row, value) && hasRoom();
+        return table.scan(from, to, new Table.RowVisitor() {
+            @Override
+            public boolean visit(byte[] row, byte[] value) throws IOException {
+                rows++;
+                bytes += row.length + value.length;
+                return visitor.visit(row, value) && hasRoom();
+            }
+
+            @Override
+            public boolean skipped(byte[] row) {
+                rows += MARKERS_PER_REPORT;
+                return hasRoom();
+            }
         });
     }
 

@@ -5,21 +5,27 @@ import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Has reader threads make the reads that a {@link DiskStore} is about to make. */
 final class TablePrefetcher implements Prefetcher {
-    /** The keys of a large batch are spread over several readers, but leave most readers to other requests. */
-    private static final int MAX_READERS = 4;
+    /** The keys of a large batch are spread over several readers, but leave half of them to other requests. */
+    private static final int MAX_READERS = 8;
+
+    private static final int KEYS_PER_READ_AHEAD = 32;
 
     private final Table table;
+    private final RecordCache cache;
     private final TableDigests digests;
     private final Background readers;
 
-    TablePrefetcher(Table table, TableDigests digests, Background readers) {
+    TablePrefetcher(Table table, RecordCache cache, TableDigests digests, Background readers) {
+        this.cache = cache;
         this.table = table;
         this.digests = digests;
         this.readers = readers;
@@ -32,11 +38,10 @@ final class TablePrefetcher implements Prefetcher {
     /** Cached keys never queue for the readers, which may all be waiting for the disk. */
     @Override
     public void keys(Collection<String> keys, Runnable then) {
-        List<byte[]> cold = new ArrayList<>();
+        List<String> cold = new ArrayList<>();
         for (String key : keys) {
-            byte[] row = Rows.record(key);
-            if (!table.isCached(row)) {
-                cold.add(row);
+            if (!cache.contains(key) && !takeIfCached(key)) {
+                cold.add(key);
             }
         }
         if (cold.isEmpty()) {
@@ -46,8 +51,7 @@ final class TablePrefetcher implements Prefetcher {
         int parts = Math.min(MAX_READERS, cold.size());
         int[] unfinished = {parts};
         for (int i = 0; i < parts; i++) {
-            List<byte[]> part = cold.subList(i * cold.size() / parts, (i + 1) * cold.size() / parts);
-            run(() -> read(part), () -> {
+            load(cold.subList(i * cold.size() / parts, (i + 1) * cold.size() / parts), () -> {
                 if (--unfinished[0] == 0) {
                     then.run();
                 }
@@ -55,11 +59,54 @@ final class TablePrefetcher implements Prefetcher {
         }
     }
 
-    private Void read(List<byte[]> rows) throws IOException {
-        for (byte[] row : rows) {
-            table.get(row);
+    @SuppressWarnings("ReferenceEquality") // NOT_CACHED is known by its identity
+    private boolean takeIfCached(String key) {
+        try {
+            byte[] line = table.getIfCached(Rows.record(key));
+            if (line == Table.NOT_CACHED) {
+                return false;
+            }
+            cache.put(key, line == null ? null : Rows.decode(key, line));
+            return true;
+        } catch (IOException leftToTheStore) {
+            return false;
         }
-        return null;
+    }
+
+    private void load(List<String> keys, Runnable then) {
+        Object read = new Object();
+        keys.forEach(key -> cache.beginRead(key, read));
+        Consumer<List<Record>> take = found -> {
+            for (int i = 0; i < keys.size(); i++) {
+                if (cache.endRead(keys.get(i), read) && i < found.size()) {
+                    cache.put(keys.get(i), found.get(i));
+                }
+            }
+            then.run();
+        };
+        readers.run(() -> read(keys, cache.maxBytesOfRead()), take, failure -> take.accept(List.of()));
+    }
+
+    /** Reads all these keys, and returns the records of the first that fit into so many bytes; null for a key without one. */
+    private List<Record> read(List<String> keys, long maxBytes) throws IOException {
+        List<Record> found = new ArrayList<>(keys.size());
+        long bytes = 0;
+        for (String key : keys) {
+            byte[] line = table.get(Rows.record(key));
+            bytes += RecordCache.weight(key, line);
+            if (bytes <= maxBytes) {
+                found.add(line == null ? null : Rows.decode(key, line));
+            }
+        }
+        return found;
+    }
+
+    /** Has all readers warm the table's cache in this order, for a caller that does not wait for them. Callable from any thread. */
+    void readAhead(List<String> keys) {
+        for (int from = KEYS_PER_READ_AHEAD; from < keys.size(); from += KEYS_PER_READ_AHEAD) {
+            List<String> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ_AHEAD));
+            run(() -> read(part, 0), () -> {});
+        }
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.Collection;
 
 /**
  * Warms the cache on other threads, so that the {@link Store} call with the same arguments does not wait for the disk. A prefetch
- * decides nothing: what it reads is thrown away, and so is its failure.
+ * decides nothing: the call answers as it would have without it. Its failure is thrown away.
  *
  * <p>Each method is called on the store's thread and runs {@code then} there, at once if there is nothing to fetch.
  */

@@ -1,0 +1,80 @@
+package io.kvorum.runtime;
+
+import io.kvorum.port.Table;
+import java.io.IOException;
+import java.util.Arrays;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+
+/** One {@link Table#scan} of RocksDB, which its visitor can also end in the middle of a long run of deletion markers. */
+final class RocksScan {
+    private static final int ANY_NUMBER = 0;
+
+    private final RocksDB db;
+    private final Table.RowVisitor visitor;
+    /** All rows before this key have been shown. */
+    private byte[] position;
+
+    private boolean wantsMore = true;
+
+    RocksScan(RocksDB db, byte[] from, Table.RowVisitor visitor) {
+        this.db = db;
+        this.position = from;
+        this.visitor = visitor;
+    }
+
+    /** Returns where to go on, or null. */
+    byte[] until(byte[] to) throws RocksDBException, IOException {
+        while (wantsMore) {
+            byte[] marker = iterate(to, Table.RowVisitor.MARKERS_PER_REPORT);
+            if (marker == null) {
+                break;
+            }
+            // RocksDB does not promise the key of an iterator that gave up. So it only bounds a second pass, which
+            // skips no row.
+            if (Arrays.compareUnsigned(marker, position) <= 0 || Arrays.compareUnsigned(marker, to) >= 0) {
+                iterate(to, ANY_NUMBER);
+                break;
+            }
+            iterate(Table.after(marker), ANY_NUMBER);
+            if (wantsMore) {
+                position = Table.after(marker);
+                wantsMore = visitor.skipped(marker);
+            }
+        }
+        return wantsMore ? null : position;
+    }
+
+    /** Returns the key at which it gave up after so many markers in a row; null if it did not. */
+    private byte[] iterate(byte[] to, int maxMarkers) throws RocksDBException, IOException {
+        try (Slice end = new Slice(to);
+                ReadOptions bounded =
+                        new ReadOptions().setIterateUpperBound(end).setMaxSkippableInternalKeys(maxMarkers);
+                RocksIterator iterator = db.newIterator(bounded)) {
+            for (iterator.seek(position); iterator.isValid(); iterator.next()) {
+                byte[] key = iterator.key();
+                position = Table.after(key);
+                wantsMore = visitor.visit(key, iterator.value());
+                if (!wantsMore) {
+                    return null;
+                }
+            }
+            try {
+                // A damaged block ends the loop just as the last row does.
+                iterator.status();
+                return null;
+            } catch (RocksDBException e) {
+                if (maxMarkers == ANY_NUMBER
+                        || e.getStatus() == null
+                        || e.getStatus().getCode() != Status.Code.Incomplete) {
+                    throw e;
+                }
+                return iterator.key();
+            }
+        }
+    }
+}
