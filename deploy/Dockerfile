@@ -31,6 +31,8 @@ COPY --chown=65532:65532 volumes/ /
 USER 65532:65532
 # No flags, which would beat what somebody sets by -e. Data go to ./data, which is the volume.
 ENV KVORUM_HTTP_HOST=0.0.0.0
+# By default glibc makes eight arenas for each processor, and each keeps the memory that RocksDB has freed in it.
+ENV MALLOC_ARENA_MAX=4
 WORKDIR /
 VOLUME /data
 EXPOSE 8080

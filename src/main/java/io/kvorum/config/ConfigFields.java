@@ -37,6 +37,7 @@ public final class ConfigFields {
             KvorumConfig.CONFLICTS,
             KvorumConfig.REPAIR,
             StorageConfig.ENGINE,
+            StorageConfig.CACHE,
             WalConfig.FSYNC,
             WalConfig.FSYNC_INTERVAL,
             WalConfig.SEGMENT,

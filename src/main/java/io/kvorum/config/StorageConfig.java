@@ -7,11 +7,12 @@ import java.util.Objects;
  * Where a node keeps its records.
  *
  * @param engine default memory, one of memory, disk; a node that starts with the other one converts its data directory
+ * @param cacheBytes default none, 16777216..1099511627776; null when the node's memory decides
  */
-public record StorageConfig(EngineType engine) {
+public record StorageConfig(EngineType engine, Long cacheBytes) {
 
     /** All records in memory. */
-    public static final StorageConfig DEFAULT = new StorageConfig(EngineType.MEMORY);
+    public static final StorageConfig DEFAULT = new StorageConfig(EngineType.MEMORY, null);
 
     static final ConfigField<EngineType> ENGINE = ConfigField.of(
             "storage.engine",
@@ -20,15 +21,22 @@ public record StorageConfig(EngineType engine) {
             "Where the records are kept: all in memory, or on disk in RocksDB, which is experimental."
                     + " A node converts its data when it starts with the other engine. Members may differ.");
 
+    static final ConfigField<Long> CACHE = ConfigField.of(
+            "storage.cacheBytes",
+            new OptionalType<>(new IntegerType(16L << 20, 1L << 40)),
+            DEFAULT.cacheBytes(),
+            "Bytes outside the heap for the disk engine's cache, indexes, filters and write buffers."
+                    + " Without a number, the node derives it from its memory limit or its heap.");
+
     public StorageConfig {
         Objects.requireNonNull(engine, "engine");
     }
 
     static StorageConfig from(Settings settings) {
-        return new StorageConfig(settings.get(ENGINE));
+        return new StorageConfig(settings.get(ENGINE), settings.get(CACHE));
     }
 
     void into(Settings settings) {
-        settings.put(ENGINE, engine);
+        settings.put(ENGINE, engine).put(CACHE, cacheBytes);
     }
 }

@@ -14,7 +14,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.runtime.FileDisk;
 import io.kvorum.runtime.FileWatch;
-import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.RocksTables;
 import io.kvorum.runtime.SecureEntropy;
@@ -79,7 +79,7 @@ public final class Node {
 
     private final TakenCalls taken = new TakenCalls();
     private final FileWatch files = new FileWatch();
-    private final RequestMemory memory = new RequestMemory(MachineMemory.heapBytes());
+    private final RequestMemory memory;
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
     private final Closeable whenClosing = closing -> stop().onComplete(closing);
@@ -97,6 +97,7 @@ public final class Node {
     private List<FrontVerticle> fronts;
     private volatile CoordinatorVerticle coordinator;
     private long filesTimer = -1;
+    private long trimTimer = -1;
     private Future<Void> stopped;
 
     private Node(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops, NodeTimers timers) {
@@ -105,6 +106,7 @@ public final class Node {
         this.config = config;
         this.timers = timers;
         this.salvage = salvage;
+        this.memory = new RequestMemory(NodeOptions.heapBytes(config));
         this.view = new NodeView(config.node().id());
         this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
         this.access = new AccessControl(config, clock, registry);
@@ -164,6 +166,9 @@ public final class Node {
         Path directory =
                 NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
         StorageSettings storage = NodeOptions.storage(config, salvage);
+        if (NodeOptions.hasSurplusHeap(config)) {
+            trimTimer = MemoryTrimmer.start(vertx);
+        }
         JvmMeters.register(registry);
         load = new ServerLoad(config.limits(), loops.ofHttp().size(), memory::bodyBytes, registry);
         shared = new LoopPorts.Shared(
@@ -180,7 +185,7 @@ public final class Node {
                 .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
                 .toList();
         return vertx.<Void>executeBlocking(this::watchFiles)
-                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory, storage)))
+                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> listen())
                 .compose(listening -> {
                     StorageVerticle opening = new StorageVerticle(
@@ -290,7 +295,7 @@ public final class Node {
         failed.tryFail(cause);
     }
 
-    private Void openDisk(Path directory, StorageSettings storage) {
+    private Void openDisk(Path directory) {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
                     "This node is new; the data of {} lie unused in {}: was node.id changed?",
@@ -298,7 +303,7 @@ public final class Node {
                     unused);
         }
         disk = FileDisk.open(directory);
-        tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(storage.memory()));
+        tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));
         LOG.info("The data are in {}", directory.toAbsolutePath().normalize());
         diskMeters =
                 new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
@@ -327,6 +332,7 @@ public final class Node {
     /** The HTTP servers first, for they still pass on what is in flight; then the others as they were built, backwards. */
     private Future<Void> undeployAll() {
         vertx.cancelTimer(filesTimer);
+        vertx.cancelTimer(trimTimer);
         return Future.join(servers.stream().map(vertx::undeploy).toList())
                 .transform(closed -> undeployRest(closed.cause()));
     }

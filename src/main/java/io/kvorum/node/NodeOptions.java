@@ -3,6 +3,7 @@ package io.kvorum.node;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.StorageConfig;
 import io.kvorum.config.TlsMode;
 import io.kvorum.peer.Dialer;
 import io.kvorum.peer.HttpWire;
@@ -18,6 +19,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.ring.Placement;
 import io.kvorum.runtime.HeapRegions;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.tls.Credentials;
@@ -30,9 +32,13 @@ import io.vertx.core.http.PoolOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** From the configuration to what each room wants to know of it. */
 public final class NodeOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeOptions.class);
+
     /** The log's file grows by so much at a time, which one fsync in some hundred pays for. */
     private static final int LOG_SPACE_BYTES = 1 << 20;
 
@@ -75,7 +81,21 @@ public final class NodeOptions {
 
     private static final int SYSTEM_PART_OF_MACHINE = 16;
 
-    private static final long LEAST_TABLE_BYTES = 64L << 20;
+    /** A table that is only read, at a change of engine, must fit beside a memory that is full of records. */
+    private static final long CONVERTED_TABLE_BYTES = 16L << 20;
+
+    private static final long LEAST_TABLE_BYTES = 24L << 20;
+
+    /** Beyond this the page cache is the better use of memory, because it holds the rows compressed. */
+    private static final int TABLE_PART_OF_MACHINE = 6;
+
+    /** The rest is for RocksDB's code, its compactions, and the gaps that malloc leaves. */
+    private static final int TABLE_PERCENT_OF_SPARE = 64;
+
+    /** A node that shares its machine knows only its heap, and stays modest. */
+    private static final int SHARED_TABLE_PART_OF_HEAP = 8;
+
+    private static final long MOST_SHARED_TABLE_BYTES = 256L << 20;
 
     private NodeOptions() {}
 
@@ -131,14 +151,58 @@ public final class NodeOptions {
                 config.limits().siblings(),
                 config.clock().maxSkewMs(),
                 config.limits().diskReserveBytes(),
-                memory(MachineMemory.heapBytes(), MachineMemory.ofThisJvm()),
+                memory(heapBytes(config), isOnDisk(config) ? MachineMemory.NONE : MachineMemory.ofThisJvm()),
                 salvage,
                 config.storage().engine());
     }
 
-    /** The native memory of a table: what records would otherwise take off the heap. */
-    static long tableBytes(MemorySettings memory) {
-        return Math.max(LEAST_TABLE_BYTES, memory.offHeapBytes());
+    private static boolean isOnDisk(KvorumConfig config) {
+        return config.storage().engine() == EngineType.DISK;
+    }
+
+    /** Whether jvm.options has sized the heap for records, which this node keeps on disk. */
+    static boolean hasSurplusHeap(KvorumConfig config) {
+        return isOnDisk(config) && MachineMemory.isHeapAutomatic();
+    }
+
+    /** The heap that records, queues and requests share. */
+    static long heapBytes(KvorumConfig config) {
+        return MachineMemory.heapBytes() / (hasSurplusHeap(config) ? 2 : 1);
+    }
+
+    /** The native memory of a table. It fits beside the whole heap, since nothing can keep the JVM from using all of that. */
+    static long tableBytes(StorageConfig storage, long heap, MachineMemory machine) {
+        if (storage.engine() == EngineType.MEMORY) {
+            return CONVERTED_TABLE_BYTES;
+        }
+        if (storage.cacheBytes() != null) {
+            return storage.cacheBytes();
+        }
+        long bytes = machine.equals(MachineMemory.NONE)
+                ? Math.min(MOST_SHARED_TABLE_BYTES, heap / SHARED_TABLE_PART_OF_HEAP)
+                : Math.min(
+                        machine.bytes() / TABLE_PART_OF_MACHINE,
+                        spareBytes(heap, machine) * TABLE_PERCENT_OF_SPARE / 100);
+        return Math.max(LEAST_TABLE_BYTES, bytes);
+    }
+
+    /** The same for this JVM. Logs the result. */
+    static long tableBytes(KvorumConfig config) {
+        long heap = MachineMemory.heapBytes();
+        MachineMemory machine = MachineMemory.ofThisJvm();
+        long bytes = tableBytes(config.storage(), heap, machine);
+        long room = Math.max(LEAST_TABLE_BYTES, spareBytes(heap, machine));
+        if (!machine.equals(MachineMemory.NONE) && bytes > room) {
+            LOG.warn(
+                    "storage.cacheBytes is {} MiB, but only {} of the node's {} MiB are left beside the JVM, so the kernel may kill it."
+                            + " Lower that setting, or the heap with -Xmx",
+                    bytes >> 20,
+                    room >> 20,
+                    machine.bytes() >> 20);
+        } else if (isOnDisk(config)) {
+            LOG.info("Records are kept on disk, with {} MiB for RocksDB's cache and write buffers", bytes >> 20);
+        }
+        return bytes;
     }
 
     /** What the views of watches may take. */
@@ -159,10 +223,14 @@ public final class NodeOptions {
      * alone, and one that suits a gigabyte leaves a smaller container too little for the JVM itself.
      */
     private static long offHeapBytes(long heap, MachineMemory machine) {
+        // The JVM allows as much direct memory as heap, and connections need their part of it.
+        return Math.min(heap / 2, spareBytes(heap, machine));
+    }
+
+    private static long spareBytes(long heap, MachineMemory machine) {
         long jvm = Math.max(LEAST_JVM_BYTES, machine.bytes() / JVM_PART_OF_MACHINE);
         long system = machine.holdsSystem() ? SYSTEM_BYTES + machine.bytes() / SYSTEM_PART_OF_MACHINE : 0;
-        // The JVM allows as much direct memory as heap, and connections need their part of it.
-        return Math.max(0, Math.min(heap / 2, machine.bytes() - heap - jvm - system));
+        return Math.max(0, machine.bytes() - heap - jvm - system);
     }
 
     /** @param credentials null without TLS */

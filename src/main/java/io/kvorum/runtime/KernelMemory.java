@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * What Linux says of the memory of this process. JDKs without the fix JDK-8349988 miss a container's limit on kernels that lack the
@@ -18,11 +19,19 @@ record KernelMemory(Path root) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     long installedBytes() {
-        return lines(root.resolve("proc/meminfo")).stream()
-                .filter(line -> line.startsWith("MemTotal:"))
+        return bytes("proc/meminfo", "MemTotal:").orElse(UNLIMITED);
+    }
+
+    /** What this process holds and the kernel cannot take back; 0 if that is not known. */
+    long anonymousBytes() {
+        return bytes("proc/self/status", "RssAnon:").orElse(0);
+    }
+
+    private OptionalLong bytes(String file, String label) {
+        return lines(root.resolve(file)).stream()
+                .filter(line -> line.startsWith(label))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                .findFirst()
-                .orElse(UNLIMITED);
+                .findFirst();
     }
 
     /** The lowest limit of this process's cgroup and of those above it. */

@@ -80,6 +80,16 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         return new MachineMemory(machine, machine == installed || (!isGranted && installed == KernelMemory.UNLIMITED));
     }
 
+    /** Whether jvm.options alone has sized the heap of G1. The node then owns its process and its machine. */
+    public static boolean isHeapAutomatic() {
+        return System.getProperty(GRANTED) == null
+                && !ofThisJvm().equals(NONE)
+                && HeapRegions.bytes() > 0
+                && flag("MinHeapSize")
+                        .filter(flag -> flag.getOrigin() == VMOption.Origin.ERGONOMIC)
+                        .isPresent();
+    }
+
     private static boolean isShareOf(long machine, long heap, int percent) {
         // The JVM rounds the heap up to whole regions and large pages.
         long rounding = Math.max(2 << 20, HeapRegions.bytes());

@@ -2,7 +2,9 @@ package io.kvorum.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.config.StorageConfig;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,5 +36,25 @@ class NodeOptionsTest {
 
         assertThat(memory.recordBytes() >> 20).isEqualTo(onHeapMib);
         assertThat(memory.offHeapBytes() >> 20).isEqualTo(offHeapMib);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISK, , 512, 308, 24",
+        "DISK, , 1024, 616, 128",
+        "DISK, , 32768, 19664, 5390",
+        "DISK, , 1024, 300, 170",
+        "DISK, , 0, 1024, 128",
+        "DISK, , 0, 8192, 256",
+        "DISK, 20971520, 1024, 616, 20",
+        "MEMORY, 1073741824, 1024, 616, 16"
+    })
+    void a_table_gets_the_memory_that_is_set_or_that_fits_beside_the_whole_heap(
+            EngineType engine, Long cacheBytes, long machineMib, long heapMib, long tableMib) {
+        MachineMemory machine = new MachineMemory(machineMib << 20, false);
+
+        long bytes = NodeOptions.tableBytes(new StorageConfig(engine, cacheBytes), heapMib << 20, machine);
+
+        assertThat(bytes >> 20).isEqualTo(tableMib);
     }
 }

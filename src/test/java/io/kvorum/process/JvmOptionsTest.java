@@ -3,8 +3,10 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.testing.Java;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -80,6 +82,40 @@ class JvmOptionsTest {
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .containsPattern(" CICompilerCount += 2 ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Dnothing=changed, 300, 480", "-Xms600m, 600, 620"})
+    void a_heap_without_records_is_trimmed_unless_the_operator_has_sized_it(String flag, int leastMib, int mostMib)
+            throws IOException {
+        Process java = new ProcessBuilder(
+                        Java.executable(),
+                        "@deploy/jvm.options",
+                        "-XX:MaxRAM=1g",
+                        "-XX:ParallelGCThreads=2",
+                        "-Xlog:disable",
+                        flag,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PrintTrimmedHeap.class.getName())
+                .start();
+
+        List<String> lines = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
+
+        assertThat(Integer.parseInt(lines.get(lines.size() - 1))).isBetween(leastMib, mostMib);
+    }
+
+    static final class PrintTrimmedHeap {
+        public static void main(String[] arguments) {
+            byte[] objectsOfANode = new byte[30 << 20];
+            if (MachineMemory.isHeapAutomatic()) {
+                MemoryTrimmer.trim();
+            }
+            System.out.println(Runtime.getRuntime().totalMemory() >> 20);
+            Reference.reachabilityFence(objectsOfANode);
+        }
     }
 
     static final class PrintMachine {

@@ -1,0 +1,106 @@
+package io.kvorum.runtime;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/**
+ * Gives memory back to the system, for a node with records on disk, which reads them through the page cache.
+ *
+ * <p>jvm.options sizes the heap before the engine is known, and a running JVM cannot be given a lower maximum. But G1 stays within the
+ * heap that it has committed until it comes under pressure, and a full collection can reduce that.
+ */
+public final class MemoryTrimmer {
+    private static final long TICK_MILLIS = 100;
+    private static final int FIRST_TICKS = 30;
+    private static final int USUAL_TICKS = 600;
+    /** G1 returns memory in the background, so the effect of a trim shows late. */
+    private static final int LEAST_TICKS = 3;
+    /** Above this share of its limit a node does not wait. In 512 MiB, the whole heap and RocksDB together barely fit. */
+    private static final double URGENT_SHARE = 0.85;
+    /** G1 keeps a part in reserve, so about half of the maximum is then in use. */
+    private static final double COMMITTED_SHARE = 0.625;
+    /** Less growth than to this share of the maximum is not worth a pause. */
+    private static final double TOLERATED_SHARE = 0.8;
+
+    private static final String MAX_FREE = "MaxHeapFreeRatio";
+
+    private final BooleanSupplier isUrgent;
+    private final Supplier<Future<?>> trim;
+    private Future<?> last = Future.succeededFuture();
+    private int ticks = USUAL_TICKS - FIRST_TICKS;
+
+    MemoryTrimmer(BooleanSupplier isUrgent, Supplier<Future<?>> trim) {
+        this.isUrgent = isUrgent;
+        this.trim = trim;
+    }
+
+    /** Trims soon, then every minute, and whenever the memory limit is near. Returns the id of the timer. */
+    public static long start(Vertx vertx) {
+        KernelMemory kernel = new KernelMemory(Path.of("/"));
+        double urgentBytes = URGENT_SHARE * MachineMemory.ofThisJvm().bytes();
+        MemoryTrimmer trimmer = new MemoryTrimmer(
+                () -> hasHeapGrown() && kernel.anonymousBytes() > urgentBytes,
+                () -> vertx.executeBlocking(Executors.callable(MemoryTrimmer::trim), false));
+        return vertx.setPeriodic(TICK_MILLIS, timer -> trimmer.tick());
+    }
+
+    void tick() {
+        if (!last.isComplete()) {
+            return;
+        }
+        ticks++;
+        if (ticks >= USUAL_TICKS || (ticks >= LEAST_TICKS && isUrgent.getAsBoolean())) {
+            ticks = 0;
+            last = trim.get();
+        }
+    }
+
+    /** Blocks. Needs {@link MachineMemory#isHeapAutomatic}. */
+    public static synchronized void trim() {
+        if (hasHeapGrown()) {
+            shrinkHeap(Runtime.getRuntime());
+        }
+        trimNativeHeap();
+    }
+
+    private static boolean hasHeapGrown() {
+        Runtime jvm = Runtime.getRuntime();
+        return jvm.totalMemory() > TOLERATED_SHARE * jvm.maxMemory();
+    }
+
+    /** G1 takes the new size only as a ratio to what is live, so a first collection measures that. */
+    private static void shrinkHeap(Runtime jvm) {
+        HotSpotDiagnosticMXBean flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        String usual = flags.getVMOption(MAX_FREE).getValue();
+        jvm.gc();
+        // G1 counts whole regions.
+        long live = jvm.totalMemory() - jvm.freeMemory() + 2L * HeapRegions.bytes();
+        long livePercent = Math.max(1, Math.round(100 * live / (COMMITTED_SHARE * jvm.maxMemory())));
+        long leastFree = Long.parseLong(flags.getVMOption("MinHeapFreeRatio").getValue());
+        flags.setVMOption(MAX_FREE, Long.toString(Math.max(leastFree, 100 - livePercent)));
+        jvm.gc();
+        flags.setVMOption(MAX_FREE, usual);
+    }
+
+    /** glibc keeps what RocksDB frees in the arena of the thread that allocated it, where other threads cannot use it. */
+    private static void trimNativeHeap() {
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "systemTrimNativeHeap",
+                            null,
+                            null);
+        } catch (JMException noSuchCommand) {
+            // Only JVMs for Linux have it.
+        }
+    }
+}
