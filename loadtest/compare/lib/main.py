@@ -15,6 +15,8 @@ import builds
 import client
 import conditional
 import cores
+import disk
+import engines
 import features
 import growth
 import heap
@@ -62,6 +64,8 @@ MODES = {
     "builds": builds,
     "heap": heap,
     "memory": memory,
+    "disk": disk,
+    "engines": engines,
     "security": security,
 }
 SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in stall.SUBJECTS)]))
@@ -73,6 +77,7 @@ QUICK = {
     "growth_keys": [20_000, 100_000, 300_000],
     "soak_seconds": 10,
     "minutes": 1,
+    "data_mib": 50,
 }
 
 
@@ -149,7 +154,8 @@ def parser():
     )
     add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
-    add("--memory-mib", type=positive, metavar="N", help="the limit of the node in memory (default: 1024)")
+    add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk and engines (default: 1024)")
+    add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar)")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
@@ -182,6 +188,7 @@ DEFAULTS = {
     "soak_seconds": 60,
     "minutes": 12,
     "memory_mib": 1024,
+    "data_mib": 10_240,
     "loops": [1, 3],
     "baseline": None,
     "parts": list(security.PARTS),

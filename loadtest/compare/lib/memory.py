@@ -28,6 +28,7 @@ STEP_SECONDS = 3600
 LIST_TRIES = 20
 # The same batch is sent again after these.
 PASSING = {"overloaded", "deadline_expired", "outcome_unknown", "memory_full"}
+CGROUP_NUMBERS = itertools.count(1)
 SEEDS = itertools.count(1)
 
 
@@ -39,7 +40,11 @@ class Cgroup:
         self.is_v1 = "memory" in own
         # In version 2 a cgroup that holds processes, as ours does, can give no limits to its children.
         parent = CGROUPS / "memory" / own["memory"].lstrip("/") if self.is_v1 else CGROUPS / os.path.dirname(own.get("", "")).lstrip("/")
-        self.path = parent / f"kvorum-compare-{os.getpid()}"
+        self.path = parent / f"kvorum-compare-{os.getpid()}-{next(CGROUP_NUMBERS)}"
+
+    def around(self, command: list[Any]) -> list[Any]:
+        """The same command, started inside this cgroup."""
+        return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', self.path / "cgroup.procs", *command]
 
     def limit(self, size: int) -> None:
         limit, swap = ("limit_in_bytes", "swappiness") if self.is_v1 else ("max", "swap.max")
@@ -63,7 +68,7 @@ def limited(mib: int) -> Iterator[Cgroup]:
             cgroup.limit(mib << 20)
         except OSError as cause:
             raise Failure(
-                f"memory needs a cgroup with a memory limit, and cannot make one ({cause}): "
+                f"this mode needs a cgroup with a memory limit, and cannot make one ({cause}): "
                 "run it as root outside a container, or by systemd-run --user --scope"
             ) from cause
         yield cgroup
@@ -75,8 +80,7 @@ class Limited(Kvorum1):
     cgroup: Cgroup
 
     def command(self, index: int) -> list[Any]:
-        enter = ["sh", "-c", 'echo $$ >"$0" && exec "$@"', self.cgroup.path / "cgroup.procs"]
-        return [*enter, *super().command(index), "--set", "snapshot.intervalSeconds=5"]
+        return self.cgroup.around([*super().command(index), "--set", "snapshot.intervalSeconds=5"])
 
     def ask(self, url: str, seconds: int = 5) -> str:
         return str(get(url, max(seconds, PATIENCE_SECONDS)))
