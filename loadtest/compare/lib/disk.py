@@ -31,6 +31,8 @@ CACHED_KEYS = 1000
 CACHED_RATE = 500
 # About half a segment: what a start after a crash replays on average.
 LOGGED_KEYS = 25_000
+# Of the limit, as a node gives it.
+ROCKSDB_PART = 6
 # The first million keys.
 PART = "key-0000"
 
@@ -122,7 +124,7 @@ def rocksdb_alone(node: Confined, keys: int, classes: Path, options: Any) -> flo
     run_client(["javac", "-proc:none", "-d", classes, "-cp", classpath, ROCKS_READS], PATIENCE_SECONDS)
     server.stop()
     rounds = [options.seconds] * (1 + options.rounds)
-    command = ["java", "-Xmx64m", "-cp", classpath, "RocksReads", node.data(), (options.memory_mib << 20) // 4, keys, *rounds]
+    command = ["java", "-Xmx64m", "-cp", classpath, "RocksReads", node.data(), (options.memory_mib << 20) // ROCKSDB_PART, keys, *rounds]
     rates = run_client(node.cgroup.around(command), STEP_SECONDS).split()
     server.start()
     node.await_ready()

@@ -21,7 +21,7 @@ public interface Table {
     /** As {@link #get} if that need not read the disk. Otherwise, and in doubt, the very array {@link #NOT_CACHED}. */
     byte[] getIfCached(byte[] key) throws IOException;
 
-    /** How much heap the owner should spend on rows that it has decoded. */
+    /** How much heap the owner should spend on a cache of rows. */
     long heapCacheBytes();
 
     /**

@@ -90,6 +90,7 @@ final class RocksOptions implements AutoCloseable {
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
                 .setPinTopLevelIndexAndFilter(true)
                 // Stated, so that a newer RocksDB does not by itself write files that the release before cannot read.
                 .setFormatVersion(6);

@@ -19,12 +19,13 @@ import org.rocksdb.WriteBatch;
 
 /** A table in RocksDB: one column family, and no log of its own. {@link RocksLibrary} must be loaded before this class is. */
 final class RocksTable implements Table {
-    /** Enough for the requests under way. Entries of a larger cache would live long enough to burden the garbage collector. */
-    private static final int HEAP_CACHE_BYTES = 8 << 20;
+    private static final int CACHE_PART_OF_HEAP = 16;
+    private static final int CACHE_PART_OF_BUDGET = 4;
     /** Asking for the backlog takes RocksDB's central lock, so it is done only after so many bytes. */
     private static final int SAMPLE_BYTES = 128 << 10;
 
     private final RocksOptions options;
+    private final long heapCacheBytes;
     private final RocksDB db;
     /** A call into a database that is closed would crash the JVM. */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
@@ -39,6 +40,8 @@ final class RocksTable implements Table {
     }
 
     RocksTable(Path directory, long budgetBytes, boolean create) throws IOException {
+        heapCacheBytes = Math.min(
+                budgetBytes / CACHE_PART_OF_BUDGET, Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP);
         options = new RocksOptions(budgetBytes, create);
         try {
             db = RocksDB.open(options.database, directory.toString());
@@ -96,7 +99,7 @@ final class RocksTable implements Table {
 
     @Override
     public long heapCacheBytes() {
-        return HEAP_CACHE_BYTES;
+        return heapCacheBytes;
     }
 
     @Override

@@ -116,6 +116,15 @@ public final class RecordCodec {
      * @throws MalformedRecordException when the checksum fails, the content is not a record or is spelt in another way
      */
     public static Record decode(byte[] line) throws MalformedRecordException {
+        return decode(line, true);
+    }
+
+    /** The same for a line that this node has encoded or decoded before, whose checksum therefore proves its spelling. */
+    public static Record decodeAgain(byte[] line) throws MalformedRecordException {
+        return decode(line, false);
+    }
+
+    private static Record decode(byte[] line, boolean checkSpelling) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
             throw MalformedRecordException.checksum("The checksum does not match the " + line.length + " bytes");
         }
@@ -124,6 +133,9 @@ public final class RecordCodec {
             return plain;
         }
         Record record = parse(line);
+        if (!checkSpelling) {
+            return record;
+        }
         byte[] open = encodeOpen(record.key(), record.versioned());
         if (!Arrays.equals(open, 0, open.length, line, 0, line.length - Checksum.SUFFIX_LENGTH)) {
             throw MalformedRecordException.content("Not a record: it is not spelt as this record always is");

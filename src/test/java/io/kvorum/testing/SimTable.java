@@ -91,7 +91,7 @@ public final class SimTable implements Table {
     /** A few records, so that a few keys are enough for hits and misses. */
     @Override
     public long heapCacheBytes() {
-        return 4_096;
+        return 1_024;
     }
 
     @Override

@@ -108,15 +108,19 @@ public final class DiskStore implements Store {
 
     @Override
     public Record get(String key) {
+        return call(() -> {
+            byte[] line = line(key);
+            return line == null ? null : Rows.decode(key, line);
+        });
+    }
+
+    private byte[] line(String key) throws IOException {
         if (cache.contains(key)) {
             return cache.get(key);
         }
-        Record record = call(() -> {
-            byte[] line = table.get(Rows.record(key));
-            return line == null ? null : Rows.decode(key, line);
-        });
-        cache.put(key, record);
-        return record;
+        byte[] line = table.get(Rows.record(key));
+        cache.put(key, line);
+        return line;
     }
 
     @Override
@@ -139,7 +143,7 @@ public final class DiskStore implements Store {
             change(record.key(), inBatch != null ? inBatch : get(record.key()), record, batch);
         }
         apply(batch);
-        latest.forEach(cache::put);
+        records.forEach(record -> cache.put(record.key(), record.line()));
     }
 
     /** {@link #merge} for each, while the readers fetch the former records: one cold read after the other would take minutes. */

@@ -2,23 +2,22 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.version.Record;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The records that were used last, decoded. A write needs the former record three times: to prefetch, to mint and to change the index
- * rows. With this cache it reads the table once. Every change of a record passes through here. Used on the store's thread.
+ * The lines of the records that were used last. Even from its own cache, RocksDB takes nearly half as long for a read as the rest of
+ * a GET takes, and a write needs the former record three times. Every change of a record passes through here. Used on the store's thread.
  */
 final class RecordCache {
-    /** The objects of an entry and of a decoded record, without their texts. */
-    private static final int ENTRY_BYTES = 400;
-    /** A record that would take more than this part of the cache is left to the table's own. */
-    private static final int LARGEST_PART = 4;
+    /** The objects of an entry, without their texts. */
+    private static final int ENTRY_BYTES = 104;
+
+    private static final byte[] NO_RECORD = {};
 
     private final long maxBytes;
-    /** In the order of use. A null value says that the key has no record. */
-    private final Map<String, Record> records = new LinkedHashMap<>(16, 0.75f, true);
+    /** In the order of use. */
+    private final Map<String, byte[]> lines = new LinkedHashMap<>(16, 0.75f, true);
     /** The latest read of each key that another thread is making, unless the key has changed since it began. */
     private final Map<String, Object> reads = new HashMap<>();
 
@@ -28,30 +27,28 @@ final class RecordCache {
         this.maxBytes = maxBytes;
     }
 
-    /** Whether {@link #get} knows the answer. */
+    /** Whether {@link #get} knows the answer. Counts as a use. */
     boolean contains(String key) {
-        return records.get(key) != null || records.containsKey(key);
+        return lines.get(key) != null;
     }
 
-    Record get(String key) {
-        return records.get(key);
+    /** Of a key that it {@link #contains}; null if that has no record. */
+    byte[] get(String key) {
+        byte[] line = lines.get(key);
+        return line == NO_RECORD ? null : line;
     }
 
     /** Takes the present state of a key. */
-    void put(String key, Record recordOrNull) {
+    void put(String key, byte[] lineOrNull) {
         reads.remove(key);
-        if (records.containsKey(key)) {
-            bytes -= weight(key, records.remove(key));
-        }
-        if (weight(key, recordOrNull) > maxBytes / LARGEST_PART) {
-            return;
-        }
-        records.put(key, recordOrNull);
-        bytes += weight(key, recordOrNull);
-        for (Iterator<Map.Entry<String, Record>> eldest = records.entrySet().iterator(); bytes > maxBytes; ) {
-            Map.Entry<String, Record> entry = eldest.next();
-            bytes -= weight(entry.getKey(), entry.getValue());
-            eldest.remove();
+        byte[] line = lineOrNull == null ? NO_RECORD : lineOrNull;
+        // Large records are left to the table's own cache.
+        boolean fits = line.length <= Record.SMALL_BYTES;
+        byte[] former = fits ? lines.put(key, line) : lines.remove(key);
+        bytes += (fits ? weight(key, line) : 0) - (former == null ? 0 : weight(key, former));
+        while (bytes > maxBytes) {
+            String eldest = lines.keySet().iterator().next();
+            bytes -= weight(eldest, lines.remove(eldest));
         }
     }
 
@@ -65,17 +62,7 @@ final class RecordCache {
         return reads.remove(key, read);
     }
 
-    /** What a reader may bring back at once. Callable from any thread. */
-    long maxBytesOfRead() {
-        return maxBytes / LARGEST_PART;
-    }
-
-    private static long weight(String key, Record recordOrNull) {
-        return weight(key, recordOrNull == null ? null : recordOrNull.line());
-    }
-
-    /** A value lies in the line, and once more in its sibling. */
-    static long weight(String key, byte[] lineOrNull) {
-        return ENTRY_BYTES + 2L * (key.length() + (lineOrNull == null ? 0 : lineOrNull.length));
+    private static long weight(String key, byte[] line) {
+        return ENTRY_BYTES + 2L * key.length() + line.length;
     }
 }

@@ -175,7 +175,7 @@ final class Rows {
     /** The record in the row of this key. */
     static Record decode(String key, byte[] line) throws DamagedTableException {
         try {
-            Record record = RecordCodec.decode(line);
+            Record record = RecordCodec.decodeAgain(line);
             if (!record.key().equals(key)) {
                 throw new DamagedTableException("a row holds the record of another key", null);
             }

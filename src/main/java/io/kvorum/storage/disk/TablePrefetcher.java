@@ -5,7 +5,6 @@ import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.Prefetcher;
-import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +17,7 @@ final class TablePrefetcher implements Prefetcher {
     private static final int MAX_READERS = 8;
 
     private static final int KEYS_PER_READ_AHEAD = 32;
+    private static final int MAX_RETURNED_BYTES = 256 << 10;
 
     private final Table table;
     private final RecordCache cache;
@@ -59,14 +59,13 @@ final class TablePrefetcher implements Prefetcher {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // NOT_CACHED is known by its identity
     private boolean takeIfCached(String key) {
         try {
             byte[] line = table.getIfCached(Rows.record(key));
             if (line == Table.NOT_CACHED) {
                 return false;
             }
-            cache.put(key, line == null ? null : Rows.decode(key, line));
+            cache.put(key, line);
             return true;
         } catch (IOException leftToTheStore) {
             return false;
@@ -76,7 +75,7 @@ final class TablePrefetcher implements Prefetcher {
     private void load(List<String> keys, Runnable then) {
         Object read = new Object();
         keys.forEach(key -> cache.beginRead(key, read));
-        Consumer<List<Record>> take = found -> {
+        Consumer<List<byte[]>> take = found -> {
             for (int i = 0; i < keys.size(); i++) {
                 if (cache.endRead(keys.get(i), read) && i < found.size()) {
                     cache.put(keys.get(i), found.get(i));
@@ -84,18 +83,18 @@ final class TablePrefetcher implements Prefetcher {
             }
             then.run();
         };
-        readers.run(() -> read(keys, cache.maxBytesOfRead()), take, failure -> take.accept(List.of()));
+        readers.run(() -> read(keys, MAX_RETURNED_BYTES), take, failure -> take.accept(List.of()));
     }
 
-    /** Reads all these keys, and returns the records of the first that fit into so many bytes; null for a key without one. */
-    private List<Record> read(List<String> keys, long maxBytes) throws IOException {
-        List<Record> found = new ArrayList<>(keys.size());
+    /** Reads all these keys, and returns the lines of the first that fit into so many bytes; null for a key without one. */
+    private List<byte[]> read(List<String> keys, long maxBytes) throws IOException {
+        List<byte[]> found = new ArrayList<>(keys.size());
         long bytes = 0;
         for (String key : keys) {
             byte[] line = table.get(Rows.record(key));
-            bytes += RecordCache.weight(key, line);
+            bytes += line == null ? 0 : line.length;
             if (bytes <= maxBytes) {
-                found.add(line == null ? null : Rows.decode(key, line));
+                found.add(line);
             }
         }
         return found;

@@ -73,7 +73,7 @@ class RecordCacheTest {
 
     @Test
     void a_record_too_large_to_be_cached_does_not_leave_the_former_one_there() {
-        Record large = Versions.first("k", "b", 6, "v".repeat((int) table.heapCacheBytes()));
+        Record large = Versions.first("k", "b", 6, "v".repeat(Record.SMALL_BYTES));
         store.put(Versions.first("k", "a", 5, "v"));
 
         store.put(large);
