@@ -203,10 +203,20 @@ tests:
         values: 10485760x20
       - series: kvorum_record_memory_free_bytes{job="kvorum", instance="kv2"}
         values: 134217728x20
+      - series: kvorum_disk_free_bytes{job="kvorum", instance="on-disk"}
+        values: 167772160x20
+      - series: kvorum_disk_reserve_bytes{job="kvorum", instance="on-disk"}
+        values: 33554432x20
+      - series: kvorum_table_bytes{job="kvorum", instance="on-disk"}
+        values: 1073741824x20
     alert_rule_test:
       - alertname: KvorumDiskLow
         eval_time: 15m
         exp_alerts:
+          - exp_labels: {severity: warning, job: kvorum, instance: on-disk}
+            exp_annotations:
+              summary: on-disk has 160MiB left on its disk
+              runbook: src/docs/operate/runbook.md#the-disk-is-full
           - exp_labels: {severity: warning, job: kvorum, instance: kv1}
             exp_annotations:
               summary: kv1 has 160MiB left on its disk

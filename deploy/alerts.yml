@@ -121,9 +121,10 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, and its log grows"
           runbook: src/docs/operate/runbook.md#snapshots-fail
 
-      # The records in memory are about as long as the next snapshot.
+      # The records in memory are about as long as the next snapshot. A node with the disk engine has none, and warns when
+      # its table cannot grow by another 15%.
       - alert: KvorumDiskLow
-        expr: kvorum_disk_free_bytes < 2 * kvorum_disk_reserve_bytes + kvorum_record_memory_bytes
+        expr: kvorum_disk_free_bytes < 2 * kvorum_disk_reserve_bytes + (kvorum_record_memory_bytes or 0.15 * kvorum_table_bytes)
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -34,15 +34,17 @@ final class LayoutText {
         if (objects(plan, "nodes").isEmpty()) {
             return unchanged(plan.getJsonObject("to"));
         }
-        Table table = new Table("ID", "HOLDS", "WILL-HOLD", "MEMORY", "PEAK", "LIMIT");
+        boolean hasTables = objects(plan, "nodes").stream().anyMatch(node -> node.containsKey("tablePeakBytes"));
+        Table table = new Table("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
         for (JsonObject node : objects(plan, "nodes")) {
+            String store = node.containsKey("tablePeakBytes") ? "table" : "memory";
             table.row(
                     node.getString("id"),
                     Figures.percent(node.getDouble("shareBefore")),
                     Figures.percent(node.getDouble("shareAfter")),
-                    Figures.size(node.getLong("memoryUsedBytes")),
-                    Figures.size(node.getLong("memoryPeakBytes")),
-                    Figures.size(node.getLong("memoryLimitBytes")));
+                    Figures.size(node.getLong(store + "UsedBytes")),
+                    Figures.size(node.getLong(store + "PeakBytes")),
+                    Figures.size(node.getLong(store + "LimitBytes")));
         }
         return "From " + layout(plan.getJsonObject("from")) + "\nto   " + layout(plan.getJsonObject("to")) + "\n\n"
                 + table + "\n\n" + Figures.percent(plan.getDouble("copiesMoved")) + " of the copies move.";

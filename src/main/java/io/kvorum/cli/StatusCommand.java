@@ -33,10 +33,8 @@ import picocli.CommandLine.Mixin;
         })
 final class StatusCommand extends ClientCommand {
 
-    /** The last one only where a node has a zone. */
-    private static final String[] COLUMNS = {
-        "ID", "STATE", "KEYS", "SHARE", "DISK-USED", "DISK-FREE", "MEMORY", "VERSION", "LEVEL", "LAST-CONTACT", "ZONE"
-    };
+    private static final List<String> COLUMNS = List.of(
+            "ID", "STATE", "KEYS", "SHARE", "DISK-USED", "DISK-FREE", "MEMORY", "VERSION", "LEVEL", "LAST-CONTACT");
 
     @Mixin
     private Format.Choice output;
@@ -179,25 +177,56 @@ final class StatusCommand extends ClientCommand {
 
     private static Table table(JsonObject status) {
         List<JsonObject> nodes = nodes(status);
-        int columns = nodes.stream().anyMatch(node -> node.containsKey("zone")) ? COLUMNS.length : COLUMNS.length - 1;
-        Table table = new Table(Arrays.copyOf(COLUMNS, columns));
+        boolean hasZones = nodes.stream().anyMatch(node -> node.containsKey("zone"));
+        boolean hasTables =
+                nodes.stream().anyMatch(node -> "disk".equals(storage(node).getString("engine")));
+        List<String> columns = new ArrayList<>(COLUMNS);
+        if (hasZones) {
+            columns.add("ZONE");
+        }
+        if (hasTables) {
+            columns.addAll(List.of("ENGINE", "ROOM"));
+        }
+        Table table = new Table(columns.toArray(String[]::new));
         for (JsonObject node : nodes) {
-            Object[] cells = {
-                node.getString("id"),
-                node.getString("state"),
-                node.getLong("keys"),
-                Figures.percent(node.getDouble("share", 0.0)),
-                Figures.size(node.getLong("diskUsedBytes")),
-                Figures.size(node.getLong("diskFreeBytes")),
-                memory(node),
-                node.getString("version"),
-                node.getLong("level"),
-                node.getString("lastContact"),
-                node.getString("zone")
-            };
-            table.row(Arrays.copyOf(cells, columns));
+            List<Object> cells = new ArrayList<>(Arrays.<Object>asList(
+                    node.getString("id"),
+                    node.getString("state"),
+                    node.getLong("keys"),
+                    Figures.percent(node.getDouble("share", 0.0)),
+                    Figures.size(node.getLong("diskUsedBytes")),
+                    Figures.size(node.getLong("diskFreeBytes")),
+                    memory(node),
+                    node.getString("version"),
+                    node.getLong("level"),
+                    node.getString("lastContact")));
+            if (hasZones) {
+                cells.add(node.getString("zone"));
+            }
+            if (hasTables) {
+                cells.add(storage(node).getString("engine"));
+                cells.add(Figures.size(room(node)));
+            }
+            table.row(cells.toArray());
         }
         return table;
+    }
+
+    private static JsonObject storage(JsonObject node) {
+        return node.getJsonObject("storage", new JsonObject());
+    }
+
+    /** What is left of the disk or of the memory for records, whichever is less; null when the node does not tell. */
+    private static Long room(JsonObject node) {
+        Long free = node.getLong("diskFreeBytes");
+        Long reserve = storage(node).getLong("reserveBytes");
+        if (free == null || reserve == null) {
+            return null;
+        }
+        Long used = node.getLong("memoryUsedBytes");
+        Long limit = node.getLong("memoryLimitBytes");
+        long memory = used == null || limit == null ? Long.MAX_VALUE : limit - used;
+        return Math.max(0, Math.min(free - reserve, memory));
     }
 
     private static String memory(JsonObject node) {

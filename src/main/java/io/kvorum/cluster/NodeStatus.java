@@ -21,6 +21,7 @@ import java.util.List;
  * @param copied how much of its keys of the move under way it has copied, 0 to 1; null when it has none to copy
  * @param unreachable the members and joining nodes to which its last call failed
  * @param requests of clients, which it has answered
+ * @param storage where it keeps its records
  */
 public record NodeStatus(
         String state,
@@ -37,7 +38,8 @@ public record NodeStatus(
         ClockStatus clock,
         Double copied,
         List<String> unreachable,
-        ServedRequests requests) {
+        ServedRequests requests,
+        StorageStatus storage) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */
@@ -45,7 +47,7 @@ public record NodeStatus(
     /** It does not take part yet, or does not know yet whether it holds all that it should. */
     public static final String STARTING = "starting";
 
-    /** Of a node that tells no accounts, clock, move, peers or requests. */
+    /** Of a node that tells no accounts, clock, move, peers, requests or storage. */
     public NodeStatus(
             String state,
             String version,
@@ -72,6 +74,12 @@ public record NodeStatus(
                 null,
                 null,
                 null,
+                null,
                 null);
+    }
+
+    /** Whether its disk, and not its memory, limits its records. */
+    public boolean hasRecordsOnDisk() {
+        return storage != null && "disk".equals(storage.engine());
     }
 }

@@ -59,8 +59,14 @@ final class LayoutJson {
                 json.writeNumberField("shareBefore", node.shareBefore());
                 json.writeNumberField("shareAfter", node.shareAfter());
                 json.writeObjectField("memoryUsedBytes", node.status().memoryUsedBytes());
-                json.writeNumberField("memoryPeakBytes", node.peakBytes());
+                json.writeNumberField("memoryPeakBytes", node.status().hasRecordsOnDisk() ? 0 : node.peakBytes());
                 json.writeObjectField("memoryLimitBytes", node.status().memoryLimitBytes());
+                if (node.status().hasRecordsOnDisk()) {
+                    json.writeNumberField(
+                            "tableUsedBytes", node.status().storage().tableBytes());
+                    json.writeNumberField("tablePeakBytes", node.peakBytes());
+                    json.writeObjectField("tableLimitBytes", node.limitBytes());
+                }
                 json.writeEndObject();
             }
             json.writeEndArray();

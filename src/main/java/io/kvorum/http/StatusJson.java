@@ -103,6 +103,7 @@ final class StatusJson {
         json.writeObjectField("memoryLimitBytes", told == null ? null : told.memoryLimitBytes());
         StatusCodec.write(json, told == null ? null : told.voting());
         StatusCodec.writeClock(json, told == null ? null : told.clock());
+        StatusCodec.writeStorage(json, told == null ? null : told.storage());
         if (told != null && told.accounts() != null) {
             json.writeStringField("accounts", told.accounts());
         }

@@ -3,9 +3,12 @@ package io.kvorum.node;
 import io.kvorum.port.Background;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Scheduler;
+import io.kvorum.port.TableUsage;
+import io.kvorum.port.Tables;
 import io.kvorum.storage.LogFiles;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.DoubleSupplier;
@@ -22,6 +25,8 @@ final class DiskMeters {
     private volatile double freeBytes;
     private volatile double usedBytes;
     private volatile double logBytes;
+    private volatile Tables tables = Tables.NONE;
+    private volatile TableUsage table = TableUsage.NONE;
     /** Whether the disk has been asked and has not answered yet. */
     private boolean asking;
 
@@ -34,7 +39,7 @@ final class DiskMeters {
     /**
      * Asks the disk for the first time, and blocks until it answers.
      *
-     * @param reserveBytes room below which writes are refused
+     * @param reserveBytes room below which writes are refused, without what a table adds
      */
     DiskMeters(MeterRegistry registry, Disk disk, Figure tableBytes, long reserveBytes) {
         this.tableBytes = tableBytes;
@@ -42,8 +47,14 @@ final class DiskMeters {
         ask();
         gauge(registry, "kvorum.disk.free.bytes", "Room left on the disk of the data directory", () -> freeBytes);
         gauge(registry, "kvorum.disk.used.bytes", "Room that the node's files take on the disk", () -> usedBytes);
-        gauge(registry, "kvorum.disk.reserve.bytes", "Room below which writes are refused", () -> reserveBytes);
+        gauge(registry, "kvorum.disk.reserve.bytes", "Room below which writes are refused", () ->
+                (double) (reserveBytes + table.reserveBytes()));
         gauge(registry, "kvorum.wal.bytes", "Room that the log takes on the disk", () -> logBytes);
+        gauge(registry, "kvorum.table.bytes", "Size of the table of records", () -> (double) table.bytes());
+        gauge(registry, "kvorum.table.compaction.pending.bytes", "What compaction has yet to rewrite", () ->
+                (double) table.pendingCompactionBytes());
+        gauge(registry, "kvorum.table.memory.bytes", "Memory of the table's cache and write buffers", () ->
+                (double) table.memoryBytes());
     }
 
     private static void gauge(MeterRegistry registry, String name, String description, DoubleSupplier value) {
@@ -64,6 +75,12 @@ final class DiskMeters {
         });
     }
 
+    /** Shows the open table too. Completes when it has been asked for the first time. */
+    Future<Void> watch(Tables opened, Background background) {
+        tables = opened;
+        return Future.future(asked -> background.run(this::ask, asked::complete, unknown -> asked.complete()));
+    }
+
     void stop() {
         next.cancel();
     }
@@ -72,6 +89,11 @@ final class DiskMeters {
         freeBytes = valueOf(disk::usableBytes);
         logBytes = valueOf(() -> LogFiles.bytes(disk));
         usedBytes = valueOf(this::fileBytes);
+        try {
+            table = tables.usage();
+        } catch (IOException unknown) {
+            // The last figures stand, as they do while the disk hangs.
+        }
         return null;
     }
 

@@ -9,6 +9,7 @@ import io.kvorum.bus.StatusMessages.GetStatus;
 import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.failure.FailureCode;
@@ -89,7 +90,20 @@ final class StatusService {
                         .filter(node -> !node.reachable())
                         .map(node -> node.member().id())
                         .toList(),
-                RequestTotals.of(registry));
+                RequestTotals.of(registry),
+                storage());
+    }
+
+    /** Null while it is not known. */
+    private StorageStatus storage() {
+        Gauge engine = registry.find("kvorum.storage.engine").gauge();
+        return engine == null
+                ? null
+                : new StorageStatus(
+                        engine.getId().getTag("engine"),
+                        figure("kvorum.disk.reserve.bytes"),
+                        figure("kvorum.table.bytes"),
+                        figure("kvorum.table.record.bytes"));
     }
 
     private static Stream<MemberView> nodes(ClusterView view) {

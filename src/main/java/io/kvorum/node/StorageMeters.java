@@ -2,6 +2,7 @@ package io.kvorum.node;
 
 import io.kvorum.port.Clock;
 import io.kvorum.port.DamagedTableException;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncFailedException;
 import io.kvorum.storage.StorageListener;
 import io.micrometer.core.instrument.Counter;
@@ -11,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -33,6 +35,8 @@ public final class StorageMeters implements StorageListener {
     private final RecoveryPace recoveryPace = new RecoveryPace();
     /** When the last snapshot was written or found not to be due. */
     private volatile long coveredMillis;
+
+    private volatile LongSupplier tableRecordBytes = () -> 0;
 
     /** @param fatal called when the node cannot go on */
     public StorageMeters(MeterRegistry registry, Clock clock, Consumer<Throwable> fatal) {
@@ -87,6 +91,22 @@ public final class StorageMeters implements StorageListener {
     /** Shows the number of keys alone: memory does not limit records on disk. */
     void watchKeys(LongSupplier keys) {
         gauge("kvorum.keys", "Keys that hold a value", keys);
+    }
+
+    void showEngine(EngineType engine) {
+        Gauge.builder("kvorum.storage.engine", () -> 1)
+                .description("Always 1; the label says where the records are kept")
+                .tag("engine", engine.name().toLowerCase(Locale.ROOT))
+                .register(registry);
+        gauge(
+                "kvorum.table.record.bytes",
+                "Uncompressed length of the records in the table",
+                () -> tableRecordBytes.getAsLong());
+    }
+
+    @Override
+    public void tableOpened(LongSupplier recordBytes) {
+        tableRecordBytes = recordBytes;
     }
 
     private void gauge(String name, String description, LongSupplier value) {

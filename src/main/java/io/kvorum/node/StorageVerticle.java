@@ -14,6 +14,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.runtime.DiskThread;
 import io.kvorum.runtime.StoreThread;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.storage.Ballast;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
@@ -44,6 +45,7 @@ final class StorageVerticle extends VerticleBase {
 
     private DiskThread background;
     private DiskThread readers;
+    private Ballast ballast;
     private volatile StorageService service;
     private Bus.Registration registration;
 
@@ -84,11 +86,17 @@ final class StorageVerticle extends VerticleBase {
 
     private Future<StorageService> open(StoragePorts ports) {
         diskMeters.start(background, ports.scheduler());
-        return StorageService.open(ports, settings, retention, meters).onFailure(failure -> diskMeters.stop());
+        return StorageService.open(ports, settings, retention, meters)
+                .andThen(opened -> ballast = opened.failed() ? null : Ballast.start(ports, settings, meters::notice))
+                .compose(opened -> storeThread == null
+                        ? Future.succeededFuture(opened)
+                        : diskMeters.watch(tables, background).map(opened))
+                .onFailure(failure -> diskMeters.stop());
     }
 
     private void serve(StorageService recovered) {
         service = recovered;
+        meters.showEngine(settings.engine());
         NodeBus bus = new NodeBus(new VertxBus(vertx), settings.nodeId());
         if (storeThread == null) {
             meters.watch(
@@ -136,6 +144,7 @@ final class StorageVerticle extends VerticleBase {
 
     private Future<Void> close() {
         diskMeters.stop();
+        ballast.stop();
         return service.close();
     }
 }

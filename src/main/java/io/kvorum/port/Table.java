@@ -49,9 +49,6 @@ public interface Table {
     /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
     boolean isBehind();
 
-    /** The free space that flushes and compactions may need for a while. Cheap. */
-    long workingBytes();
-
     /** The smallest key behind this one. */
     static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);

@@ -2,6 +2,7 @@ package io.kvorum.port;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,16 @@ public interface Tables {
             throw missing(number);
         }
 
+        @Override
+        public List<TableFile> files(long number) {
+            return List.of();
+        }
+
+        @Override
+        public TableUsage usage() {
+            return TableUsage.NONE;
+        }
+
         private IOException missing(long number) {
             return new IOException("This directory cannot hold " + name(number));
         }
@@ -62,7 +73,7 @@ public interface Tables {
     Table create(long number) throws IOException;
 
     /**
-     * Opens a table that is not open.
+     * Opens a table that is not open. That needs no room, and no file changes before the first write.
      *
      * @throws DamagedTableException also when it is missing
      */
@@ -73,4 +84,22 @@ public interface Tables {
 
     /** Closes a table and keeps its files under a name with this ending, which {@link #list} ignores. */
     void setAside(long number, String ending) throws IOException;
+
+    /** The files with the rows of a table, for the salvage of one that cannot be read as a whole. */
+    List<TableFile> files(long number) throws IOException;
+
+    /** Of the newest open table. Callable from any thread. */
+    TableUsage usage() throws IOException;
+
+    /** One file of a table. Other files may have replaced or removed its rows. */
+    @FunctionalInterface
+    interface TableFile {
+
+        /**
+         * Shows the rows that can be read, in any order.
+         *
+         * @throws DamagedTableException after that, when there are others
+         */
+        void read(Consumer<Table.Row> rows) throws IOException;
+    }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.ServedRequests;
+import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.version.MalformedRecordException;
@@ -13,6 +14,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * How a node is, on the wire:
@@ -39,6 +41,7 @@ public final class StatusCodec {
             json.writeObjectField("memoryLimitBytes", status.memoryLimitBytes());
             write(json, status.voting());
             writeClock(json, status.clock());
+            writeStorage(json, status.storage());
             if (status.accounts() != null) {
                 json.writeStringField("accounts", status.accounts());
             }
@@ -72,6 +75,18 @@ public final class StatusCodec {
             json.writeStringField("state", clockOrNull.state());
             json.writeObjectField("offsetMs", clockOrNull.offsetMillis());
             json.writeStringField("detail", clockOrNull.detail());
+            json.writeEndObject();
+        }
+    }
+
+    /** Adds {@code "storage":{"engine","reserveBytes","tableBytes","recordBytes"}}, unless there is nothing to tell. */
+    public static void writeStorage(JsonGenerator json, StorageStatus storageOrNull) throws IOException {
+        if (storageOrNull != null) {
+            json.writeObjectFieldStart("storage");
+            json.writeStringField("engine", storageOrNull.engine());
+            json.writeNumberField("reserveBytes", storageOrNull.reserveBytes());
+            json.writeNumberField("tableBytes", storageOrNull.tableBytes());
+            json.writeNumberField("recordBytes", storageOrNull.recordBytes());
             json.writeEndObject();
         }
     }
@@ -129,7 +144,16 @@ public final class StatusCodec {
                         : null,
                 json.getValue("copied") instanceof Number copied ? (Double) copied.doubleValue() : null,
                 json.getValue("unreachable") instanceof JsonArray ids ? texts(ids) : null,
-                json.getValue("requests") instanceof JsonObject requests ? ServedRequestsCodec.read(requests) : null);
+                json.getValue("requests") instanceof JsonObject requests ? ServedRequestsCodec.read(requests) : null,
+                json.getValue("storage") instanceof JsonObject storage ? storage(storage) : null);
+    }
+
+    private static StorageStatus storage(JsonObject json) {
+        return new StorageStatus(
+                text(json, "engine"),
+                Objects.requireNonNullElse(number(json, "reserveBytes"), 0L),
+                Objects.requireNonNullElse(number(json, "tableBytes"), 0L),
+                Objects.requireNonNullElse(number(json, "recordBytes"), 0L));
     }
 
     private static List<String> texts(JsonArray items) {

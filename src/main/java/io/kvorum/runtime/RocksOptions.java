@@ -23,9 +23,14 @@ final class RocksOptions implements AutoCloseable {
     static final int MAX_LEVEL0_FILES = 20;
 
     static final long MAX_COMPACTION_DEBT_BYTES = 16L << 30;
-    static final long MAX_COMPACTION_BYTES = 512L << 20;
+    /** Files and compactions are sized by the volume, so that a small one need not keep most of its space free for them. */
+    private static final int FILES_PER_VOLUME = 256;
 
-    private static final long MAX_BUFFER_BYTES = 64L << 20;
+    private static final int FILES_PER_COMPACTION = 8;
+    private static final int FILES_OF_FIRST_LEVEL = 4;
+    private static final long MIN_FILE_BYTES = 1L << 20;
+
+    private static final long MAX_FILE_BYTES = 64L << 20;
     private static final int BUFFER_PART_OF_BUDGET = 10;
     /** Few shards, because a row that is larger than its shard cannot be prefetched. */
     private static final int CACHE_SHARD_BITS = 2;
@@ -38,6 +43,7 @@ final class RocksOptions implements AutoCloseable {
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     final long bufferBytes;
+    final long compactionBytes;
     final Options database;
     /** Kvorum's log has made the rows durable already. */
     final WriteOptions unlogged = own(new WriteOptions()).setDisableWAL(true);
@@ -46,10 +52,14 @@ final class RocksOptions implements AutoCloseable {
     /** By default, files that can simply be moved to the last level keep their dead rows. */
     final CompactRangeOptions allLevels = own(new CompactRangeOptions())
             .setExclusiveManualCompaction(false)
+            // A compaction that has begun sees a later cancellation only if the flag existed before.
+            .setCanceled(false)
             .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
 
-    RocksOptions(long budgetBytes, boolean create) {
-        bufferBytes = Math.min(MAX_BUFFER_BYTES, budgetBytes / BUFFER_PART_OF_BUDGET);
+    RocksOptions(long budgetBytes, long volumeBytes, boolean create) {
+        long fileBytes = Math.max(MIN_FILE_BYTES, Math.min(MAX_FILE_BYTES, volumeBytes / FILES_PER_VOLUME));
+        compactionBytes = FILES_PER_COMPACTION * fileBytes;
+        bufferBytes = Math.min(fileBytes, budgetBytes / BUFFER_PART_OF_BUDGET);
         BlockBasedTableConfig files = files(budgetBytes - WRITE_BUFFERS * bufferBytes);
         database = own(new Options())
                 .setCreateIfMissing(create)
@@ -65,7 +75,9 @@ final class RocksOptions implements AutoCloseable {
                 .setLevel0SlowdownWritesTrigger(2 * MAX_LEVEL0_FILES)
                 .setLevel0StopWritesTrigger(3 * MAX_LEVEL0_FILES)
                 .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
-                .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
+                .setTargetFileSizeBase(fileBytes)
+                .setMaxBytesForLevelBase(FILES_OF_FIRST_LEVEL * fileBytes)
+                .setMaxCompactionBytes(compactionBytes)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 // An fsync of the log must not queue behind a whole file.
                 .setBytesPerSync(1 << 20)

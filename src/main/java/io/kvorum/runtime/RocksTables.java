@@ -2,21 +2,22 @@ package io.kvorum.runtime;
 
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
+import io.kvorum.port.TableUsage;
 import io.kvorum.port.Tables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The tables of a data directory, each in a folder of its own. RocksDB is loaded only when one is opened. Callable from any thread. */
 public final class RocksTables implements Tables, AutoCloseable {
     private final Path directory;
     private final long budgetBytes;
-    private final Map<Long, RocksTable> open = new HashMap<>();
+    private final NavigableMap<Long, RocksTable> open = new TreeMap<>();
 
     /** @param budgetBytes native memory of an open table */
     public RocksTables(Path directory, long budgetBytes) {
@@ -28,7 +29,7 @@ public final class RocksTables implements Tables, AutoCloseable {
         return directory.resolve(Tables.name(number));
     }
 
-    private static List<Path> files(Path folder) throws IOException {
+    private static List<Path> entries(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
         }
@@ -37,18 +38,37 @@ public final class RocksTables implements Tables, AutoCloseable {
     @Override
     public List<Long> list() throws IOException {
         return Tables.numbers(
-                files(directory).stream().map(file -> file.getFileName().toString()));
+                entries(directory).stream().map(file -> file.getFileName().toString()));
     }
 
     /** What the tables take on the disk. A file that goes meanwhile counts as empty. */
     public long bytes() throws IOException {
         long bytes = 0;
         for (long number : list()) {
-            bytes += files(path(number)).stream()
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
+            bytes += bytes(path(number));
         }
         return bytes;
+    }
+
+    static long bytes(Path folder) throws IOException {
+        return entries(folder).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+    }
+
+    @Override
+    public synchronized TableUsage usage() throws IOException {
+        return open.isEmpty() ? TableUsage.NONE : open.lastEntry().getValue().usage();
+    }
+
+    @Override
+    public List<TableFile> files(long number) throws IOException {
+        RocksLibrary.load();
+        return entries(path(number)).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .sorted()
+                .<TableFile>map(RocksFile::new)
+                .toList();
     }
 
     @Override
@@ -86,7 +106,7 @@ public final class RocksTables implements Tables, AutoCloseable {
     }
 
     static void deleteDirectory(Path flat) throws IOException {
-        for (Path file : files(flat)) {
+        for (Path file : entries(flat)) {
             Files.delete(file);
         }
         Files.delete(flat);

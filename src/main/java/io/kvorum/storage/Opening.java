@@ -2,6 +2,7 @@ package io.kvorum.storage;
 
 import io.kvorum.port.Background;
 import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.storage.disk.DiskStore;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -31,6 +32,9 @@ final class Opening {
                             progress.file(), progress.bytesRead(), progress.bytesTotal(), progress.keys());
                     if (progress.done()) {
                         recovery.result().notices().forEach(listener::notice);
+                        if (recovery.result().store() instanceof DiskStore onDisk) {
+                            listener.tableOpened(onDisk::bytes);
+                        }
                         recovered.accept(recovery.result());
                     } else {
                         warnOfMemory(progress);

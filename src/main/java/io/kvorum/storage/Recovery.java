@@ -3,6 +3,7 @@ package io.kvorum.storage;
 import io.kvorum.port.Clock;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
+import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Entropy;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.storage.disk.DiskStore;
@@ -166,7 +167,7 @@ final class Recovery {
                 && store.recordMemory().claimedMemory() > settings.memory().recordBytes();
         return new Progress(
                 result != null,
-                file,
+                file + starting.purpose(),
                 bytesDone + open + starting.copiedBytes(),
                 bytesTotal + starting.bytesToCopy(),
                 store == null ? 0 : store.size(),
@@ -180,12 +181,16 @@ final class Recovery {
 
     /** Closes what a failed step left open, and frees the records. */
     void abandon() throws IOException {
+        StartingStore withTable = starting != null && starting.number() != 0 ? starting : null;
         starting = null;
         if (snapshot != null) {
             snapshot.close();
         }
         if (scanner != null) {
             scanner.close();
+        }
+        if (withTable != null) {
+            withTable.abandon();
         }
     }
 
@@ -255,7 +260,10 @@ final class Recovery {
         if (starting.store() == null) {
             long seed = snapshot != null && snapshot.seed() >= 0 ? snapshot.seed() : freshSeed;
             try {
-                starting.create(seed, snapshot == null ? 0 : disk.size(SnapshotWriter.FILE));
+                starting.create(
+                        seed,
+                        snapshot == null ? 0 : disk.size(SnapshotWriter.FILE),
+                        snapshot == null || segments.contains(snapshot.firstSegment()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -307,7 +315,7 @@ final class Recovery {
         }
         if (read.table() != 0) {
             starting.fromCheckpoint(read.table(), read.firstSegment());
-        } else if (read.firstSegment() == 0) {
+        } else if (!segments.contains(read.firstSegment())) {
             starting.fromAllTables();
         }
     }
@@ -409,7 +417,7 @@ final class Recovery {
 
     private void finish() throws IOException {
         checkAgainstMarker();
-        starting.requireMemory();
+        starting.prepareCommit();
         if (starting.store() instanceof DiskStore onDisk) {
             maxTimestamp = maxTimestamp.max(onDisk.maxTimestamp());
             maxOwnCounter = Math.max(maxOwnCounter, onDisk.actorCounter());
@@ -431,13 +439,14 @@ final class Recovery {
             LossMark.write(disk, clock.wallMillis());
         }
         if (!clean) {
-            now.write(disk);
+            writeIdentity(now, salvaged);
         }
         SegmentWriter writer = salvaged
                 ? salvage.rewrite(store(), lastSegment(), lastCommit, notices::add)
                 : repairTail(now.level(), clean);
         boolean rewritten = salvaged || commitEngine(writer);
-        starting.dropOtherTables(salvage);
+        starting.dropOtherTables();
+        starting.setAside().forEach(name -> notices.add("The damaged table is kept as " + name));
         CleanMarker.consume(disk);
         if (skips.isSalvaging()) {
             notices.add(salvaged ? skips.summary() + salvage.summary() : "Nothing had to be salvaged");
@@ -474,6 +483,17 @@ final class Recovery {
         } catch (IOException | UncheckedIOException | StorageException e) {
             writer.close();
             throw e;
+        }
+    }
+
+    /** The actor in the file counts only with the mark of a clean shutdown, which writes both. So a table is served on a full disk too. */
+    private void writeIdentity(Identity now, boolean salvaged) throws IOException {
+        try {
+            now.write(disk);
+        } catch (DiskFullException e) {
+            if (identity == null || salvaged || starting.number() == 0) {
+                throw e;
+            }
         }
     }
 

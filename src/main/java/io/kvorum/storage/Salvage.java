@@ -3,7 +3,6 @@ package io.kvorum.storage;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
-import io.kvorum.port.Tables;
 import io.kvorum.storage.table.Store;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,12 +73,6 @@ final class Salvage {
         new SnapshotContent(store).writeAtOnce(disk, settings, level, segment, lastCommit);
         OldFiles.deleteSegmentsBefore(disk, segment, notices);
         return log;
-    }
-
-    /** A table is too large to copy, so it is renamed, once the new snapshot is in place. */
-    void keepTable(Tables tables, long number) throws IOException {
-        tables.setAside(number, ending);
-        setAside.add(Tables.name(number) + ending);
     }
 
     /** Where the damaged files are now. */

@@ -79,7 +79,7 @@ final class SnapshotRun {
         try {
             onDisk.markCheckpoint(firstSegment);
         } catch (IOException e) {
-            notFlushed(e);
+            notFlushed(onDisk, e);
             return;
         }
         readers.run(
@@ -88,13 +88,13 @@ final class SnapshotRun {
                     return null;
                 },
                 flushed -> createFile(),
-                this::notFlushed);
+                cause -> notFlushed(onDisk, cause));
     }
 
     /** Only lack of room passes by itself. Any other failure counts as a failed fsync. */
-    private void notFlushed(Throwable cause) {
+    private void notFlushed(DiskStore onDisk, Throwable cause) {
         if (!(cause instanceof DiskFullException)) {
-            wal.fail(cause);
+            wal.fail(DamageMark.noting(cause, onDisk.number(), disk, background));
         }
         failed(cause);
     }

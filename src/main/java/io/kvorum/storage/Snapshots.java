@@ -96,11 +96,12 @@ final class Snapshots {
     /**
      * Whether a snapshot must begin now, lest {@link #memoryHeldBack} makes writes fail. That is when removed records take half of what
      * the others would leave to a start, or earlier if a snapshot costs little beside what it frees. For a store on disk it is after
-     * each segment of log, which bounds what a start has to replay.
+     * each segment of log, which bounds what a start has to replay, and earlier when the log takes the last of the room.
      */
     boolean isOneUrgent() {
         if (settings.engine() == EngineType.DISK) {
-            return logBytes >= settings.segmentBytes() && isAnythingNew();
+            boolean freesRoom = logBytes >= settings.segmentBytes() / LEAST_PART_OF_SEGMENT && isRoomRunningOut();
+            return (logBytes >= settings.segmentBytes() || freesRoom) && isAnythingNew();
         }
         long twiceRemoved = 2 * removedMemory();
         long excess = settings.memory().excessBytes();

@@ -1,6 +1,7 @@
 package io.kvorum.storage;
 
 import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Table;
 import io.kvorum.port.Tables;
 import io.kvorum.storage.disk.DiskStore;
@@ -11,6 +12,7 @@ import io.kvorum.storage.table.Store;
 import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -36,19 +38,31 @@ final class StartingStore {
     private final Deque<Source> sources = new ArrayDeque<>();
 
     private final Set<Long> damaged = new TreeSet<>();
+    private final List<String> setAside = new ArrayList<>();
 
     /** Null until somebody needs it. */
     private Store store;
     /** The table that the checkpoint names; 0 without one. */
     private long named;
-    /** That table, while a salvage finds out whether it can stay; else null. */
+    /** That table, while all its rows are verified; else null. */
     private DiskStore suspect;
 
     private byte[] verified;
+    private long verifiedSlices;
     private long copiedBytes;
     private long sourceBytes;
 
-    private record Source(long number, TableCopy copy) {}
+    /** The free space before the new table was made. */
+    private long usableBefore;
+
+    private boolean committing;
+
+    private record Source(long number, Copy copy) {}
+
+    private interface Copy {
+        /** Reads a piece; true when it was the last. */
+        boolean step() throws IOException;
+    }
 
     /** @param replay merges a record into {@link #store} */
     StartingStore(StoragePorts ports, StorageSettings settings, SkipLog skips, String actor, Consumer<Record> replay)
@@ -60,6 +74,7 @@ final class StartingStore {
         this.actor = actor;
         this.replay = replay;
         this.found = tables.list();
+        Ballast.releaseForStart(ports.disk(), settings);
     }
 
     boolean hasTables() {
@@ -77,15 +92,21 @@ final class StartingStore {
             DiskStore opened = DiskStore.open(number, table, actor, ports.readers(), firstSegment);
             if (settings.engine() == EngineType.MEMORY) {
                 copy(opened);
-            } else if (skips.isSalvaging()) {
+            } else if (skips.isSalvaging() || DamageMark.exists(ports.disk(), number)) {
                 suspect = opened;
+                sourceBytes = opened.bytes();
             } else {
-                store = opened;
+                use(opened);
             }
         } catch (DamagedTableException e) {
             goPast(number, e.getMessage());
-            copy(number, table);
+            copyFiles(number);
         }
+    }
+
+    private void use(DiskStore sound) throws IOException {
+        sound.beginWriting();
+        store = sound;
     }
 
     /** A salvage cannot tell where the records are, so it takes those of every table. */
@@ -103,6 +124,7 @@ final class StartingStore {
             return tables.open(number);
         } catch (DamagedTableException e) {
             goPast(number, e.getMessage());
+            copyFiles(number);
             return null;
         }
     }
@@ -113,8 +135,34 @@ final class StartingStore {
     }
 
     private void copy(long number, Table table) {
-        Consumer<Record> counting = record -> copiedBytes += record.line().length;
-        sources.add(new Source(number, new TableCopy(table, replay.andThen(counting), what -> goPast(number, what))));
+        TableCopy copy = new TableCopy(table, this::take, what -> goPast(number, what));
+        sources.add(new Source(number, () -> {
+            boolean done = copy.step();
+            if (done && copy.lostKeys()) {
+                copyFiles(number);
+            }
+            return done;
+        }));
+    }
+
+    /** The last resort, because single files may still have records that were removed. */
+    private void copyFiles(long number) throws IOException {
+        if (!found.contains(number)) {
+            return;
+        }
+        for (Tables.TableFile file : tables.files(number)) {
+            sources.add(new Source(number, () -> {
+                TableCopy.read(file, this::take, what -> goPast(number, what));
+                return true;
+            }));
+        }
+    }
+
+    private void take(Record record) {
+        replay.accept(record);
+        copiedBytes += record.line().length;
+        requireMemory();
+        requireDisk();
     }
 
     private void goPast(long number, String reason) {
@@ -140,26 +188,29 @@ final class StartingStore {
         if (source.copy().step()) {
             sources.remove();
         }
-        requireMemory();
         return Tables.name(source.number());
     }
 
     private void verify() throws IOException {
         try {
             verified = Scrub.verify(suspect.table(), verified);
+            copiedBytes = Math.min(sourceBytes, sourceBytes / Scrub.slices(suspect) * ++verifiedSlices);
             if (verified == null) {
-                store = suspect;
+                copiedBytes = sourceBytes;
+                use(suspect);
+                DamageMark.remove(ports.disk(), named);
                 suspect = null;
             }
         } catch (DamagedTableException e) {
             goPast(named, e.getMessage());
+            copiedBytes = 0;
             copy(suspect);
             suspect = null;
         }
     }
 
     /** Refuses to take the records of a table into a memory that cannot hold them. */
-    void requireMemory() {
+    private void requireMemory() {
         long limit = settings.memory().recordBytes();
         if (named != 0 && store != null && store.recordMemory().claimedMemory() > limit) {
             throw new StorageException(
@@ -175,8 +226,62 @@ final class StartingStore {
     /** Gives up a new table that finds no room, before all the records that it refuses fill the heap. */
     void requireDisk() {
         if (store instanceof DiskStore onDisk && onDisk.isFull() && needsSnapshot()) {
-            throw noRoom("it was full after " + store.size() + " records");
+            throw tableIsFull();
         }
+    }
+
+    private StorageException tableIsFull() {
+        return noRoom("the " + usableBefore + " bytes that were free were used up after " + store.size()
+                + " records of " + store.bytes() + " bytes");
+    }
+
+    /** The last steps before the snapshot that commits a copy: makes sure that it has room, and that no crash costs a damaged table. */
+    void prepareCommit() throws IOException {
+        requireMemory();
+        if (store != null && needsSnapshot()) {
+            requireRoomForCommit();
+        }
+        committing = true;
+        for (long number : damaged) {
+            if (found.contains(number)) {
+                DamageMark.write(ports.disk(), number);
+            }
+        }
+    }
+
+    private void requireRoomForCommit() throws IOException {
+        long usable = SegmentWriter.usableBytes(ports.disk());
+        if (store instanceof DiskStore onDisk) {
+            try {
+                onDisk.table().flush();
+            } catch (DiskFullException e) {
+                throw tableIsFull();
+            }
+        } else if (usable < store.bytes()) {
+            throw new StorageException(
+                    StorageException.Kind.IO,
+                    "The disk has no room to copy the records into a snapshot: they need " + store.bytes()
+                            + " bytes, and " + usable
+                            + " are free. Make room there, or start the node with storage.engine=disk. No data is lost");
+        }
+    }
+
+    /** Deletes a new table that no snapshot can name yet: a refused start must not leave the disk full. */
+    void abandon() throws IOException {
+        if (!committing && number() != 0 && needsSnapshot()) {
+            tables.delete(number());
+        }
+    }
+
+    /** Why this start takes longer than others, as an addition to the name of the file that it reads. */
+    String purpose() {
+        if (suspect != null) {
+            return " (verifying)";
+        }
+        if (store == null || store.size() == 0 || !needsSnapshot()) {
+            return "";
+        }
+        return " (copying into " + (number() == 0 ? "memory" : Tables.name(number())) + ")";
     }
 
     private StorageException noRoom(String figures) {
@@ -204,19 +309,20 @@ final class StartingStore {
      *
      * @param seed for a store in memory
      * @param snapshotBytes length of the snapshot that is going to be copied
+     * @param logFollows false if the log does not go on where that snapshot ends, so a table may hold what lies between
      */
-    void create(long seed, long snapshotBytes) throws IOException {
+    void create(long seed, long snapshotBytes, boolean logFollows) throws IOException {
         // Leftovers may hold the room that is needed now. A salvage may still need their records.
-        if (!skips.isSalvaging()) {
-            deleteTablesExcept(named);
+        if (logFollows && !skips.isSalvaging()) {
+            dropTablesExcept(named);
         }
         if (settings.engine() == EngineType.MEMORY) {
             store = new MemoryStore(seed, settings.memory());
             return;
         }
-        long usable = SegmentWriter.usableBytes(ports.disk());
-        if (usable < snapshotBytes) {
-            throw noRoom("they need about " + snapshotBytes + " bytes, and " + usable + " are free");
+        usableBefore = SegmentWriter.usableBytes(ports.disk());
+        if (usableBefore < snapshotBytes) {
+            throw noRoom("they need about " + snapshotBytes + " bytes, and " + usableBefore + " are free");
         }
         long number = 1 + found.stream().reduce(named, Math::max);
         store = DiskStore.create(number, tables.create(number), actor, ports.readers());
@@ -234,20 +340,32 @@ final class StartingStore {
     }
 
     /** Gets rid of the other tables, once {@code snapshot.json} says where the records are. */
-    void dropOtherTables(Salvage salvageOrNull) throws IOException {
-        for (long number : found) {
-            if (damaged.contains(number)) {
-                salvageOrNull.keepTable(tables, number);
-            }
-        }
-        deleteTablesExcept(number());
+    void dropOtherTables() throws IOException {
+        dropTablesExcept(number());
     }
 
-    private void deleteTablesExcept(long kept) throws IOException {
+    /** The present names of the damaged tables that were dropped. */
+    List<String> setAside() {
+        return setAside;
+    }
+
+    private void dropTablesExcept(long kept) throws IOException {
         for (long number : tables.list()) {
             if (number != kept) {
-                tables.delete(number);
+                drop(number);
             }
         }
+    }
+
+    private void drop(long number) throws IOException {
+        if (!DamageMark.exists(ports.disk(), number)) {
+            tables.delete(number);
+            return;
+        }
+        String ending = ".damaged-" + ports.clock().wallMillis();
+        tables.setAside(number, ending);
+        Durable.syncDirectory(ports.disk());
+        DamageMark.remove(ports.disk(), number);
+        setAside.add(Tables.name(number) + ending);
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.storage;
 
+import java.util.function.LongSupplier;
+
 /** What a store tells its owner. All calls come on the owner's loop. */
 public interface StorageListener {
     /**
@@ -29,6 +31,9 @@ public interface StorageListener {
 
     /** A write or record was refused because its timestamp is too far ahead of this node's clock. */
     void skewRefused();
+
+    /** The records are in a table. The supplier tells their uncompressed length, on any thread. */
+    default void tableOpened(LongSupplier recordBytes) {}
 
     /** A snapshot is in place. */
     void snapshotTaken();

@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
+import io.kvorum.port.TableUsage;
 import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.disk.Scrub;
 import java.io.IOException;
@@ -12,17 +13,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Looks after the table of a store on disk: refuses writes that it could not take, offers it again what it had no room for, and has
- * all its rows verified at least once a week, since a start does not read them. Used on the store's thread.
+ * Looks after the table of a store on disk: refuses writes that it could not take, offers it again what it had no room for, compacts
+ * it when the records have shrunk, and has all its rows verified at least once a week, since a start does not read them.
+ * Used on the store's thread.
  */
 final class TableGuard {
     static final long RETRY_MILLIS = 1_000;
     static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
-    static final int LEAST_FREED_BYTES = 8 << 20;
-    /** A compaction rewrites the whole table, so it waits until this part of it is free. */
-    private static final int LEAST_FREED_PART = 4;
+    static final int LEAST_FREED_BYTES = 1 << 20;
+    /** A compaction waits for the end of a wave of deletes, but no longer than so many checks. */
+    private static final int MOST_WAITS = 60;
 
-    private static final long COMPACTION_RETRY_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    /** A compaction rewrites the whole table, so it must gain this part of the table, or of the free space if that is less. */
+    private static final int LEAST_FREED_PART = 20;
+
+    private static final long COMPACTION_RETRY_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long SCRUB_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     private final DiskStore store;
@@ -30,8 +35,15 @@ final class TableGuard {
     private final Consumer<Throwable> fatal;
     private boolean stopped;
     private boolean compacting;
-    /** The greatest length of all records since the last compaction began. */
-    private long peakBytes;
+    private long lastShrunkBytes;
+    private int waits;
+    private Room room = new Room(Long.MAX_VALUE, TableUsage.NONE);
+
+    private record Room(long usableBytes, TableUsage table) {}
+
+    private interface TableWork {
+        void run() throws IOException;
+    }
 
     /** @param fatal hears that the table cannot be trusted any more */
     TableGuard(DiskStore store, StoragePorts ports, Consumer<Throwable> fatal) {
@@ -41,12 +53,12 @@ final class TableGuard {
     }
 
     void start() {
-        peakBytes = store.bytes();
         store.onFailure(cause -> {
             fail(cause);
             return new KvorumException(FailureCode.NOT_READY, "The node's disk failed, it is stopping");
         });
         later(RETRY_MILLIS, this::retry);
+        sample();
         scrubLater();
     }
 
@@ -54,9 +66,9 @@ final class TableGuard {
         stopped = true;
     }
 
-    /** See {@link Table#workingBytes}. */
+    /** See {@link TableUsage#reserveBytes}. */
     long workingBytes() {
-        return store.table().workingBytes();
+        return room.table().reserveBytes();
     }
 
     /**
@@ -65,10 +77,7 @@ final class TableGuard {
      * @throws KvorumException DISK_FULL or OVERLOADED
      */
     void requireRoom() {
-        if (store.isFull()) {
-            throw new KvorumException(
-                    FailureCode.DISK_FULL, "The disk has no room for the table of records: make room there");
-        }
+        store.requireRoom();
         if (store.table().isBehind()) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
@@ -84,6 +93,20 @@ final class TableGuard {
         });
     }
 
+    /** When the disk does not tell, the last figures stand. */
+    private void sample() {
+        ports.readers()
+                .run(
+                        () -> new Room(
+                                SegmentWriter.usableBytes(ports.disk()),
+                                ports.tables().usage()),
+                        sampled -> {
+                            room = sampled;
+                            later(RETRY_MILLIS, this::sample);
+                        },
+                        unknown -> later(RETRY_MILLIS, this::sample));
+    }
+
     private void retry() {
         try {
             if (store.retry()) {
@@ -97,42 +120,60 @@ final class TableGuard {
 
     /** The table compacts by itself only as it is written to. Tombstones are too small for that, and a full disk takes nothing else. */
     private void compactIfShrunk() {
-        peakBytes = Math.max(peakBytes, store.bytes());
-        if (compacting || peakBytes - store.bytes() < Math.max(LEAST_FREED_BYTES, peakBytes / LEAST_FREED_PART)) {
+        long shrunk = store.shrunkBytes();
+        boolean isShrinking = shrunk > lastShrunkBytes;
+        lastShrunkBytes = shrunk;
+        long worthwhile = Math.max(LEAST_FREED_BYTES, Math.min(store.bytes(), room.usableBytes()) / LEAST_FREED_PART);
+        if (compacting || shrunk < worthwhile || (isShrinking && ++waits < MOST_WAITS)) {
             return;
         }
-        long peakBefore = peakBytes;
-        peakBytes = store.bytes();
+        waits = 0;
         compacting = true;
+        compactionStep(store.table()::compact, () -> {
+            store.markCompacted(shrunk);
+            // An idle node takes no checkpoint, and would compact again after each start.
+            compactionStep(store.table()::flush, () -> compacting = false);
+        });
+    }
+
+    private void compactionStep(TableWork onReader, TableWork then) {
         ports.readers()
                 .run(
                         () -> {
-                            store.table().compact();
+                            onReader.run();
                             return null;
                         },
-                        done -> compacting = false,
-                        cause -> notCompacted(cause, peakBefore));
+                        done -> unlessStopped(then),
+                        cause -> unlessStopped(() -> notCompacted(cause)));
     }
 
     /** A compaction that fails loses nothing. If the table cannot go on, its next batch says so. */
-    private void notCompacted(Throwable cause, long peakBefore) {
+    private void notCompacted(Throwable cause) {
         if (cause instanceof DamagedTableException) {
             fail(cause);
-            return;
+        } else {
+            later(COMPACTION_RETRY_MILLIS, () -> compacting = false);
         }
-        peakBytes = Math.max(peakBytes, peakBefore);
-        later(COMPACTION_RETRY_MILLIS, () -> compacting = false);
     }
 
     private void scrubLater() {
         later(Math.min(LONGEST_SCRUB_PAUSE_MILLIS, SCRUB_MILLIS / Scrub.slices(store)), () -> ports.readers()
-                .run(() -> Scrub.verifyNext(store.table()), this::scrubbed, this::fail));
+                .run(() -> Scrub.verifyNext(store.table()), this::scrubbed, cause -> unlessStopped(() -> fail(cause))));
     }
 
     private void scrubbed(Table.Row cursor) {
-        try {
+        unlessStopped(() -> {
             store.table().apply(List.of(cursor));
             scrubLater();
+        });
+    }
+
+    /** Readers may still be at work when the node stops and closes the table. */
+    private void unlessStopped(TableWork work) {
+        try {
+            if (!stopped) {
+                work.run();
+            }
         } catch (IOException e) {
             fail(e);
         }
@@ -140,9 +181,6 @@ final class TableGuard {
 
     private void fail(Throwable cause) {
         stop();
-        fatal.accept(
-                cause instanceof DamagedTableException
-                        ? new DamagedTableException(Damage.ofTable(store.number(), cause.getMessage()), cause)
-                        : cause);
+        fatal.accept(DamageMark.noting(cause, store.number(), ports.disk(), ports.background()));
     }
 }

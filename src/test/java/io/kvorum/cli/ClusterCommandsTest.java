@@ -44,6 +44,19 @@ class ClusterCommandsTest extends CliTest {
     }
 
     @Test
+    void status_shows_engines_and_the_room_that_counts_once_a_node_has_records_on_disk() {
+        node.route("GET /cluster/status", 200, new JsonObject("""
+                {"nodes":[{"id":"a","diskFreeBytes":900,"storage":{"engine":"disk","reserveBytes":200}},
+                  {"id":"b","diskFreeBytes":900,"memoryUsedBytes":10,"memoryLimitBytes":50,"storage":{"engine":"memory","reserveBytes":200}},
+                  {"id":"c","diskFreeBytes":100,"storage":{"engine":"disk","reserveBytes":200}},
+                  {"id":"older","diskFreeBytes":900}]}"""));
+
+        assertThat(run("cluster", "status").succeeded().lines())
+                .map(line -> line.replaceFirst(".* (\\S+) +(\\S+)$", "$1 $2"))
+                .containsExactly("ENGINE ROOM", "disk 700B", "memory 40B", "disk 0B", "- -");
+    }
+
+    @Test
     void status_shows_each_member_in_a_row_whatever_it_told() {
         JsonObject status = new JsonObject()
                 .put("cluster", "kvorum")

@@ -56,7 +56,7 @@ final class NemesisCluster implements Cluster, AutoCloseable {
         this.history = new History(
                 settings.policy(), NemesisSettings.N, settings.repair() == RepairMode.BLOCKING ? NemesisSettings.W : 0);
         for (int number = 1; number <= settings.nodes(); number++) {
-            nodes.add(node(number));
+            nodes.add(node(number, engine(number, smallDiskNode)));
         }
         withSmallDisk = nodes.get(smallDiskNode - 1);
     }
@@ -99,7 +99,12 @@ final class NemesisCluster implements Cluster, AutoCloseable {
         }
     }
 
-    private NemesisNode node(int number) {
+    /** Engines alternate. The repair mode, which runs draw, decides which of them gets the small disk. */
+    private String engine(int number, int smallDiskNode) {
+        return (number + smallDiskNode + settings.repair().ordinal()) % 2 == 0 ? "disk" : "memory";
+    }
+
+    private NemesisNode node(int number, String engine) {
         List<String> peers = IntStream.rangeClosed(1, settings.nodes())
                 .filter(peer -> peer != number)
                 .mapToObj(peer -> "node" + peer + "=" + network.address(peer))
@@ -111,6 +116,7 @@ final class NemesisCluster implements Cluster, AutoCloseable {
                 "server",
                 "--id=node" + number,
                 "--set=" + TestLoops.setting("node" + number),
+                "--set=storage.engine=" + engine,
                 "--addr=" + network.address(number),
                 "--data-dir=" + data(directory, number),
                 "--peers=" + String.join(",", peers)));

@@ -51,7 +51,7 @@ final class SmallDisk implements AutoCloseable {
 
     /** Fills it but for so many bytes; with 0 to the last. */
     void fill(long leave) {
-        try (FileChannel file = FileChannel.open(filler, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel file = FileChannel.open(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (Files.getFileStore(directory).getUsableSpace() >= leave + BLOCK) {
                 file.write(ByteBuffer.allocate(BLOCK));
             }

@@ -2,6 +2,7 @@ package io.kvorum.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestNodes;
 import java.nio.file.Files;
@@ -41,6 +42,10 @@ class DiskNodeTest {
                 assertThat(api.ask("/kv").text())
                         .contains("kept0", "kept" + life)
                         .doesNotContain("deleted");
+                JsonNode storage = api.ask("/cluster/status").body().at("/nodes/0/storage");
+                assertThat(storage.path("engine").asText()).isEqualTo(engine);
+                assertThat(List.of("tableBytes", "recordBytes"))
+                        .allMatch(figure -> (storage.path(figure).asLong() > 0) == engine.equals("disk"));
                 assertThat(Files.exists(directory.resolve("node1/table-1"))).isEqualTo(engine.equals("disk"));
             }
         }

@@ -38,6 +38,8 @@ class KillIT {
     @Tag("long")
     void three_nodes_killed_at_once_have_every_acknowledged_write() {
         nodes = LocalNode.three(directory);
+        // Two of three, so that some writes are acknowledged by the disk engine alone.
+        nodes.subList(0, 2).forEach(LocalNode::keepRecordsOnDisk);
         kill_under_load_and_verify(1);
     }
 

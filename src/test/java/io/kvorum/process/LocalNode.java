@@ -27,7 +27,7 @@ final class LocalNode implements AutoCloseable {
     private LocalNode(Path directory, int port, List<String> arguments) {
         this.directory = directory;
         this.api = NodeApi.onLoopback(port);
-        this.arguments = arguments;
+        this.arguments = new ArrayList<>(arguments);
     }
 
     static LocalNode single(Path directory) {
@@ -56,6 +56,11 @@ final class LocalNode implements AutoCloseable {
     private static List<String> serverArguments(String id, int port) {
         return List.of(
                 "server", "--id", id, "--addr", ":" + port, "--data-dir", "kv-data", "--set", TestLoops.setting(id));
+    }
+
+    /** From its next start on. */
+    void keepRecordsOnDisk() {
+        arguments.addAll(List.of("--set", "storage.engine=disk"));
     }
 
     void start() {

@@ -8,6 +8,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.ServedRequests;
 import io.kvorum.cluster.ServedRequests.Bucket;
 import io.kvorum.cluster.ServedRequests.Counts;
+import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
@@ -38,7 +39,8 @@ class StatusCodecTest {
                 new ClockStatus("wrong", -7L, "Set it"),
                 0.5,
                 List.of("b", "c"),
-                new ServedRequests(counts(7), counts(8), counts(9)));
+                new ServedRequests(counts(7), counts(8), counts(9)),
+                new StorageStatus("disk", 6, 7, 8));
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

@@ -22,12 +22,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -195,5 +199,64 @@ class RocksTableTest extends TableContract {
         }
         close();
         assertThatThrownBy(() -> table.get(new byte[1])).hasMessageContaining("closed");
+    }
+
+    @Test
+    void single_files_give_the_records_on_both_sides_of_a_flipped_bit_without_a_manifest() throws IOException {
+        Path file = fill();
+        byte[] content = Files.readAllBytes(file);
+        content[content.length / 2] ^= 1;
+        Files.write(file, content);
+        Files.write(file.resolveSibling("000099.sst"), Arrays.copyOf(content, 100));
+        Files.createFile(file.resolveSibling("000100.sst"));
+        Files.delete(file("MANIFEST"));
+        List<Record> copied = new ArrayList<>();
+        List<String> damage = new ArrayList<>();
+
+        for (Tables.TableFile each : restart().files(1)) {
+            TableCopy.read(each, copied::add, damage::add);
+        }
+
+        assertThat(copied).hasSizeBetween(RECORDS - 100, RECORDS - 1).doesNotHaveDuplicates();
+        assertThat(damage).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".sst", "MANIFEST"})
+    void a_file_that_has_lost_its_end_is_damage_and_opening_deletes_nothing(String name) throws IOException {
+        Path rows = fill();
+        byte[] content = Files.readAllBytes(file(name));
+        for (int length : new int[] {content.length / 2, 0}) {
+            Files.write(file(name), Arrays.copyOf(content, length));
+
+            assertThatThrownBy(() -> DiskStore.open(1, restart().open(1), "a", new InlineBackground(), 0))
+                    .isInstanceOf(DamagedTableException.class);
+
+            close();
+            assertThat(rows).exists();
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void closing_ends_compactions_and_loses_no_flushed_row() throws Exception {
+        fill();
+        for (int round = 0; round < 3; round++) {
+            Table table = restart().open(1);
+            CountDownLatch begun = new CountDownLatch(round + 1);
+            FutureTask<Void> compactions = new FutureTask<>(() -> {
+                while (true) {
+                    begun.countDown();
+                    table.compact();
+                }
+            });
+            new Thread(compactions).start();
+            begun.await();
+
+            close();
+
+            assertThatThrownBy(compactions::get).cause().isExactlyInstanceOf(IOException.class);
+        }
+        assertThat(restart().open(1).get(new byte[] {'r', 'k', '7'})).isNotNull();
     }
 }

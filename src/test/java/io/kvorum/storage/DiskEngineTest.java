@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.TableUsage;
 import io.kvorum.port.Tables;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.version.Record;
@@ -18,6 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints, recovery, conversion and salvage of a store on disk. */
 class DiskEngineTest {
@@ -150,7 +152,7 @@ class DiskEngineTest {
 
         StorageRig again = rig.restart(disk).opened();
 
-        assertThat(again.tables.latest().rowsRead()).isOne();
+        assertThat(again.tables.latest().rowsRead()).isEqualTo(2);
         assertThat(again.engine.keyCount()).isEqualTo(50);
         assertThat(again.engine.actor()).isEqualTo(rig.engine.actor());
         assertThat(disk.files().get(SnapshotWriter.FILE))
@@ -188,19 +190,151 @@ class DiskEngineTest {
         assertThat(rig.restart(disk).opened().held("refused")).isNull();
     }
 
-    @Test
-    void the_table_is_compacted_once_when_much_was_deleted() {
-        StorageRig rig = start(disk, ON_DISK);
-        List<Integer> compactions = new ArrayList<>();
-
-        for (String value : Arrays.asList("v".repeat(TableGuard.LEAST_FREED_BYTES + 100), null, "small", null)) {
-            assertThat(rig.put("k", value)).isNull();
-            rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
+    private static void passSeconds(StorageRig rig, int seconds) {
+        for (int i = 0; i < seconds * 20; i++) {
+            rig.clock.advanceMillis(50);
             rig.settle();
+        }
+    }
+
+    @Test
+    void the_table_is_compacted_once_for_deletes_that_add_up_over_restarts() {
+        StorageRig rig = start(disk, ON_DISK);
+        for (String key : List.of("a", "b")) {
+            rig.put(key, "v".repeat(TableGuard.LEAST_FREED_BYTES * 2 / 3));
+        }
+        List<Integer> compactions = new ArrayList<>();
+        for (String key : List.of("a", "b", "c")) {
+            assertThat(rig.put(key, null)).isNull();
+            passSeconds(rig, 5);
             compactions.add(rig.tables.latest().compactions());
+            rig = rig.restart(disk).opened();
         }
 
-        assertThat(compactions).containsExactly(0, 1, 1, 1);
+        assertThat(compactions).containsExactly(0, 1, 0);
+    }
+
+    @Test
+    void room_that_a_compaction_is_using_is_not_demanded_again() {
+        StorageRig rig = filled(ON_DISK);
+        disk.limitTo(disk.used() + 50_000);
+
+        rig.tables.setUsage(new TableUsage(0, 80_000, 0, 0, 0));
+        passSeconds(rig, 1);
+        rig.put("k0", null);
+        assertCode(rig.put("k", "v"), FailureCode.DISK_FULL);
+
+        rig.tables.setUsage(new TableUsage(0, 80_000, 60_000, 0, 0));
+        passSeconds(rig, 1);
+        assertThat(rig.put("k", "v")).isNull();
+    }
+
+    @Test
+    void the_ballast_makes_room_for_deletes_alone_on_a_disk_that_others_have_filled() {
+        StorageRig rig = filled(
+                StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 100_000, false).with(EngineType.DISK));
+        Ballast.start(rig.ports, rig.settings, rig::notice);
+        passSeconds(rig, 2);
+
+        disk.limitTo(disk.used());
+        passSeconds(rig, 2);
+
+        assertThat(rig.put("k1", null)).isNull();
+        assertCode(rig.put("k", "v"), FailureCode.DISK_FULL);
+        assertThat(rig.snapshot()).isNotNull();
+
+        disk.limitTo(Long.MAX_VALUE);
+        passSeconds(rig, 2);
+        assertThat(disk.list()).contains(Ballast.FILE);
+        start(disk, StorageRig.settings()).opened();
+        assertThat(disk.list()).doesNotContain(Ballast.FILE);
+    }
+
+    @Test
+    void a_killed_node_starts_on_a_disk_without_a_free_byte_and_takes_a_new_actor() {
+        StorageRig rig = filled(ON_DISK);
+        disk.limitTo(0);
+
+        StorageRig again = rig.restart(disk).opened();
+
+        journal.checkAgainst(again.engine);
+        assertThat(again.engine.actor()).isNotEqualTo(rig.engine.actor());
+        assertCode(again.put("k", "v"), FailureCode.DISK_FULL);
+    }
+
+    @Test
+    void a_conversion_that_runs_out_of_room_takes_its_copy_back() {
+        StorageRig rig = start(disk, StorageRig.settings());
+        rig.put("only in the log", "v".repeat(5_000));
+        disk.limitTo(disk.used() + 1_000);
+
+        assertThat(start(disk, ON_DISK).refused()).hasMessageContainingAll("1000 bytes", "1 records");
+        assertThat(disk.list()).doesNotContain(TABLE);
+
+        disk.limitTo(Long.MAX_VALUE);
+        start(disk, ON_DISK).opened();
+        disk.limitTo(disk.used() + 1_000);
+        assertThat(rig.restart(disk).refused()).hasMessageContainingAll("1000 are free", "storage.engine=disk");
+        journal.checkAgainst(start(disk, ON_DISK).opened().engine);
+    }
+
+    @Test
+    void a_snapshot_from_before_the_conversion_does_not_cost_the_table() {
+        filled(StorageRig.settings());
+        byte[] old = disk.files().get(SnapshotWriter.FILE);
+
+        StorageRig mixedUp = start(disk, ON_DISK).restartWith(disk.files(), SnapshotWriter.FILE, old);
+
+        assertThat(mixedUp.refused()).hasMessageContaining("missing");
+        journal.checkAgainst(start(mixedUp.disk, SALVAGING).opened().engine);
+    }
+
+    @Test
+    void damage_that_stopped_a_node_keeps_it_from_starting_until_the_table_proves_sound() {
+        StorageRig rig = filled(ON_DISK);
+        rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
+        assertThatThrownBy(() -> rig.held("k3")).isInstanceOf(KvorumException.class);
+        rig.settle();
+
+        assertThat(StorageRig.start(disk, ON_DISK, journal, DiskEngineTest::isRowOfK3)
+                        .refused())
+                .hasMessageContaining("--salvage");
+
+        journal.checkAgainst(rig.restart(disk).opened().engine);
+        assertThat(disk.list()).noneMatch(name -> name.contains("damaged"));
+    }
+
+    @Test
+    void power_may_go_at_any_operation_of_a_salvage_and_the_damaged_table_is_kept() {
+        filled(ON_DISK);
+        byte[] damaged = disk.files().get(TABLE);
+        Random random = new Random(1);
+        boolean crashed = true;
+        for (int operation = 0; crashed; operation++) {
+            FaultyDisk failing = FaultyDisk.holding(disk.files());
+            failing.losePowerAt(operation);
+            StorageRig.start(failing, SALVAGING, journal, DiskEngineTest::isRowOfK3);
+            crashed = failing.isOff();
+
+            StorageRig rig = start(failing.afterPowerLoss(random), ON_DISK).opened();
+
+            assertThat(rig.engine.keyCount()).isGreaterThanOrEqualTo(9);
+            if (rig.held("k3") == null) {
+                assertThat(rig.engine.lostRecords()).isTrue();
+                assertThat(rig.disk.files().values()).contains(damaged);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(chars = {'m', 'h'})
+    void a_salvage_reads_single_files_when_the_summary_or_the_hashes_are_damaged_too(char kind) {
+        Map<String, Record> held = Journal.held(filled(ON_DISK).engine);
+        held.remove("k3");
+
+        StorageRig salvaged = StorageRig.start(disk, SALVAGING, journal, row -> row[0] == kind || isRowOfK3(row));
+
+        assertThat(Journal.held(salvaged.opened().engine)).isEqualTo(held);
     }
 
     @Test

@@ -40,6 +40,7 @@ public final class StorageRig implements StorageListener {
     final List<String> notices = new ArrayList<>();
     final List<Integer> batches = new ArrayList<>();
     SimTables tables;
+    StoragePorts ports;
     StorageEngine engine;
     Throwable openFailure;
     Throwable fatal;
@@ -130,19 +131,10 @@ public final class StorageRig implements StorageListener {
         if (disk.isOverwritable()) {
             disk.overwriteOn(rig.background);
         }
+        rig.ports = new StoragePorts(
+                disk, rig.background, rig.clock, rig.scheduler, new SeededEntropy(life), rig.tables, rig.background);
         StorageEngine.open(
-                new StoragePorts(
-                        disk,
-                        rig.background,
-                        rig.clock,
-                        rig.scheduler,
-                        new SeededEntropy(life),
-                        rig.tables,
-                        rig.background),
-                settings,
-                rig,
-                opened -> rig.engine = opened,
-                failure -> rig.openFailure = failure);
+                rig.ports, settings, rig, opened -> rig.engine = opened, failure -> rig.openFailure = failure);
         rig.settle();
         return rig;
     }

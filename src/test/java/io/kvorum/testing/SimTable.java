@@ -2,6 +2,7 @@ package io.kvorum.testing;
 
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
+import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Table;
 import io.kvorum.storage.Durable;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -23,6 +25,7 @@ public final class SimTable implements Table {
     private final Disk disk;
     private final String file;
     private final Random random;
+    private final Predicate<Fault> strikes;
     private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     private Predicate<byte[]> damaged = key -> false;
     private boolean isFull;
@@ -30,7 +33,15 @@ public final class SimTable implements Table {
     private long rowsRead;
     private int compactions;
 
-    SimTable(Disk disk, String file, Random random) {
+    /** Faults that come and go. */
+    public enum Fault {
+        FAILED_READ,
+        BEHIND,
+        FULL
+    }
+
+    SimTable(Disk disk, String file, Random random, Predicate<Fault> strikes) {
+        this.strikes = strikes;
         this.disk = disk;
         this.file = file;
         this.random = random;
@@ -61,6 +72,15 @@ public final class SimTable implements Table {
         return (int) crc.getValue();
     }
 
+    /** See {@link io.kvorum.port.Tables.TableFile}. */
+    void readFile(Consumer<Row> sink) {
+        rows.forEach((key, value) -> {
+            if (!damaged.test(key)) {
+                sink.accept(new Row(key, value));
+            }
+        });
+    }
+
     /** Reads of these rows fail from now on. */
     public void damage(Predicate<byte[]> keys) {
         damaged = keys;
@@ -76,7 +96,7 @@ public final class SimTable implements Table {
 
     @Override
     public byte[] get(byte[] key) throws IOException {
-        if (damaged.test(key)) {
+        if (damaged.test(key) || strikes.test(Fault.FAILED_READ)) {
             throw new DamagedTableException("a block is damaged", null);
         }
         rowsRead++;
@@ -108,6 +128,9 @@ public final class SimTable implements Table {
 
     @Override
     public void apply(List<Row> batch) throws IOException {
+        if (strikes.test(Fault.FULL)) {
+            throw new DiskFullException("The table has no room", null);
+        }
         // A large table flushes more rarely, because each flush writes all of it.
         if (isFull || random.nextInt(8 + rows.size() / 8) == 0) {
             flush();
@@ -141,11 +164,6 @@ public final class SimTable implements Table {
 
     @Override
     public boolean isBehind() {
-        return isBehind;
-    }
-
-    @Override
-    public long workingBytes() {
-        return 0;
+        return isBehind || strikes.test(Fault.BEHIND);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.testing;
 
 import io.kvorum.port.Disk;
+import io.kvorum.port.TableUsage;
 import io.kvorum.port.Tables;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +13,8 @@ public final class SimTables implements Tables {
     private final Disk disk;
     private final Random random;
     private Predicate<byte[]> damaged = key -> false;
+    private Predicate<SimTable.Fault> strikes = fault -> false;
+    private TableUsage usage = TableUsage.NONE;
     private SimTable latest;
 
     public SimTables(Disk disk, Random random) {
@@ -23,6 +26,26 @@ public final class SimTables implements Tables {
     public SimTables withDamaged(Predicate<byte[]> keys) {
         damaged = keys;
         return this;
+    }
+
+    /** This is asked at each call of a table that a fault could strike. */
+    public SimTables withFaults(Predicate<SimTable.Fault> faults) {
+        strikes = faults;
+        return this;
+    }
+
+    public void setUsage(TableUsage reported) {
+        usage = reported;
+    }
+
+    @Override
+    public TableUsage usage() {
+        return usage;
+    }
+
+    @Override
+    public List<TableFile> files(long number) {
+        return List.of(rows -> open(number).readFile(rows));
     }
 
     /** The table that was opened or created last. */
@@ -37,14 +60,14 @@ public final class SimTables implements Tables {
 
     @Override
     public SimTable create(long number) throws IOException {
-        latest = new SimTable(disk, Tables.name(number), random);
+        latest = new SimTable(disk, Tables.name(number), random, strikes);
         latest.flush();
         return latest;
     }
 
     @Override
     public SimTable open(long number) throws IOException {
-        latest = new SimTable(disk, Tables.name(number), random);
+        latest = new SimTable(disk, Tables.name(number), random, strikes);
         latest.load();
         latest.damage(damaged);
         return latest;

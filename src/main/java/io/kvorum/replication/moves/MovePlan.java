@@ -37,14 +37,24 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
             return usedBytes(status) + bytesGained;
         }
 
+        /** What its records may take, in memory or in its table; null when it does not tell. */
+        public Long limitBytes() {
+            if (!status.hasRecordsOnDisk() || status.diskFreeBytes() == null) {
+                return status.memoryLimitBytes();
+            }
+            return usedBytes(status)
+                    + Math.max(0, status.diskFreeBytes() - status.storage().reserveBytes());
+        }
+
         /** Null when the node has room. */
         String shortage() {
             if (bytesGained == 0) {
                 return null;
             }
-            if (status.memoryLimitBytes() != null && peakBytes() > status.memoryLimitBytes()) {
-                return id + " would hold " + mib(peakBytes()) + " in its memory, and may hold "
-                        + mib(status.memoryLimitBytes());
+            if (limitBytes() != null && peakBytes() > limitBytes()) {
+                return id + " would hold " + mib(peakBytes())
+                        + (status.hasRecordsOnDisk() ? " on its disk" : " in its memory") + ", and may hold "
+                        + mib(limitBytes());
             }
             return status.diskFreeBytes() != null && bytesGained > status.diskFreeBytes()
                     ? id + " would receive " + mib(bytesGained) + ", and its disk has " + mib(status.diskFreeBytes())
@@ -56,16 +66,17 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
     /** @param statuses by id, of all nodes of both layouts */
     static MovePlan of(Layout from, Layout to, Map<String, NodeStatus> statuses) {
         Ring present = from.ring();
-        double bytesOfAllKeys = (double) present.nodes().stream()
-                        .map(statuses::get)
-                        .mapToLong(MovePlan::usedBytes)
-                        .sum()
-                / Math.min(from.spec().n(), present.nodes().size());
+        List<NodeStatus> holders = present.nodes().stream().map(statuses::get).toList();
+        double copies = Math.min(from.spec().n(), holders.size());
+        double allKeysOnDisk = holders.stream().mapToDouble(MovePlan::usedBytes).sum() / copies;
+        double allKeysInMemory =
+                holders.stream().mapToDouble(MovePlan::uncompressedBytes).sum() / copies;
         List<NodePlan> nodes = new ArrayList<>();
         new TreeMap<>(statuses).forEach((id, status) -> {
             KeyRanges before = present.rangesOf(id);
             KeyRanges after = to.ring().rangesOf(id);
             double gained = after.minus(before).share();
+            double bytesOfAllKeys = status.hasRecordsOnDisk() ? allKeysOnDisk : allKeysInMemory;
             // A joining node drops what it holds before its move begins.
             long dropped = present.members().contains(id) ? 0 : usedBytes(status);
             nodes.add(new NodePlan(
@@ -79,10 +90,14 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return new MovePlan(from, to, List.copyOf(nodes));
     }
 
-    /** A node whose records are on disk tells no memory. */
     private static long usedBytes(NodeStatus status) {
-        return Objects.requireNonNullElse(
-                status.memoryUsedBytes(), Objects.requireNonNullElse(status.diskUsedBytes(), 0L));
+        return status.hasRecordsOnDisk()
+                ? status.storage().tableBytes()
+                : Objects.requireNonNullElse(status.memoryUsedBytes(), 0L);
+    }
+
+    private static long uncompressedBytes(NodeStatus status) {
+        return status.hasRecordsOnDisk() ? status.storage().recordBytes() : usedBytes(status);
     }
 
     private static String mib(long bytes) {

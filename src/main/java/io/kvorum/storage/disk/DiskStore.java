@@ -6,7 +6,6 @@ import io.kvorum.port.Background;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Table;
-import io.kvorum.port.Tables;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
@@ -159,9 +158,7 @@ public final class DiskStore implements Store {
         if (held == null || !held.digest().equals(digest)) {
             return false;
         }
-        if (isFull()) {
-            throw new KvorumException(FailureCode.DISK_FULL, "The disk has no room to remove a record");
-        }
+        requireRoom();
         List<Table.Row> batch = new ArrayList<>();
         change(key, held.record(), null, batch);
         apply(batch);
@@ -188,7 +185,7 @@ public final class DiskStore implements Store {
     }
 
     private void apply(List<Table.Row> batch) {
-        batch.add(summary.row());
+        batch.addAll(summary.rows());
         try {
             table.apply(batch);
         } catch (IOException e) {
@@ -312,7 +309,30 @@ public final class DiskStore implements Store {
         return table.hasRefusedRows();
     }
 
-    /** Offers those records to the table again; says whether it has them all now. */
+    /** @throws KvorumException DISK_FULL, with the remedy, while it {@link #isFull} */
+    public void requireRoom() {
+        if (isFull()) {
+            throw new KvorumException(FailureCode.DISK_FULL, table.lastRefusal().getMessage());
+        }
+    }
+
+    /** Makes the first write, so that no request has to wait for it, or is acknowledged by a node whose table has no room. */
+    public void beginWriting() throws IOException {
+        table.apply(summary.rows());
+    }
+
+    /** How far {@link #bytes} is below its peak since the last full compaction. A restart does not forget it. */
+    public long shrunkBytes() {
+        return summary.shrunkBytes();
+    }
+
+    /** Notes the end of a full compaction that began at these {@link #shrunkBytes}. */
+    public void markCompacted(long shrunkBefore) throws IOException {
+        summary.markCompacted(shrunkBefore);
+        table.apply(summary.rows());
+    }
+
+    /** Offers the waiting records to the table again; says whether it has them all now. */
     public boolean retry() throws IOException {
         return table.retry();
     }
@@ -324,9 +344,9 @@ public final class DiskStore implements Store {
      */
     public void markCheckpoint(long firstSegment) throws IOException {
         summary.markCheckpoint(firstSegment);
-        table.apply(List.of(summary.row()));
+        table.apply(summary.rows());
         if (!table.retry()) {
-            throw new DiskFullException("The disk has no room for " + Tables.name(number), null);
+            throw table.lastRefusal();
         }
     }
 

@@ -16,8 +16,15 @@ final class OverlayTable implements Table {
     private final Table table;
     private final NavigableMap<byte[], Row> refused = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
+    private DiskFullException lastRefusal;
+
     OverlayTable(Table table) {
         this.table = table;
+    }
+
+    /** Why rows were last refused; null if none ever was. */
+    DiskFullException lastRefusal() {
+        return lastRefusal;
     }
 
     boolean hasRefusedRows() {
@@ -70,6 +77,7 @@ final class OverlayTable implements Table {
             table.apply(batch);
             return true;
         } catch (DiskFullException e) {
+            lastRefusal = e;
             return false;
         }
     }
@@ -97,10 +105,5 @@ final class OverlayTable implements Table {
     @Override
     public boolean isBehind() {
         return table.isBehind();
-    }
-
-    @Override
-    public long workingBytes() {
-        return table.workingBytes();
     }
 }

@@ -28,6 +28,7 @@ import java.util.List;
  * l key                   nothing; the key has a value, so lists need not read tombstones
  * p key                   nothing; the key has a promise
  * m                       the {@link Summary}
+ * c                       {@link DiskStore#shrunkBytes}
  * s                       where the {@link Scrub} goes on
  * </pre>
  */
@@ -38,6 +39,7 @@ final class Rows {
     static final byte[] HASHES = {'h'};
     static final byte[] RESERVED = {'p'};
     static final byte[] SUMMARY = {'m'};
+    static final byte[] SHRUNK = {'c'};
     static final byte[] SCRUB = {'s'};
     static final byte TOMBSTONES = 't';
 

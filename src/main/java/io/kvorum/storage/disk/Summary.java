@@ -7,6 +7,7 @@ import io.kvorum.version.Record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What a start must know of all records without reading them. Each batch writes it anew. Changed on the store's thread. */
@@ -17,8 +18,10 @@ final class Summary {
     private final String actor;
     private final byte[] actorBytes;
     private final AtomicLong liveKeys = new AtomicLong();
+    private final AtomicLong lineBytes = new AtomicLong();
     private long records;
-    private long lineBytes;
+    private long shrunkBytes;
+    private long writtenShrunkBytes;
     private HybridTimestamp maxTimestamp = HybridTimestamp.ZERO;
     private long checkpoint;
     private long counter;
@@ -38,22 +41,38 @@ final class Summary {
         Summary summary = new Summary(actor);
         summary.liveKeys.set(in.getLong());
         summary.records = in.getLong();
-        summary.lineBytes = in.getLong();
+        summary.lineBytes.set(in.getLong());
         summary.maxTimestamp = new HybridTimestamp(in.getLong());
         summary.checkpoint = in.getLong();
         long counter = in.getLong();
         summary.counter = in.equals(ByteBuffer.wrap(summary.actorBytes)) ? counter : 0;
+        byte[] shrunk = table.get(Rows.SHRUNK);
+        summary.shrunkBytes = shrunk == null ? 0 : ByteBuffer.wrap(shrunk).getLong();
+        summary.writtenShrunkBytes = summary.shrunkBytes;
         return summary;
     }
 
-    Table.Row row() {
+    /** The rows for the next batch, which must be applied. */
+    List<Table.Row> rows() {
+        if (shrunkBytes == writtenShrunkBytes) {
+            return List.of(row());
+        }
+        writtenShrunkBytes = shrunkBytes;
+        return List.of(
+                row(),
+                new Table.Row(
+                        Rows.SHRUNK,
+                        ByteBuffer.allocate(Long.BYTES).putLong(shrunkBytes).array()));
+    }
+
+    private Table.Row row() {
         return new Table.Row(
                 Rows.SUMMARY,
                 ByteBuffer.allocate(HEAD + actorBytes.length)
                         .put(FORMAT)
                         .putLong(liveKeys.get())
                         .putLong(records)
-                        .putLong(lineBytes)
+                        .putLong(lineBytes.get())
                         .putLong(maxTimestamp.packed())
                         .putLong(checkpoint)
                         .putLong(counter)
@@ -64,13 +83,14 @@ final class Summary {
     /** Null stands for no record. */
     void changing(Record before, Record after) {
         liveKeys.addAndGet((hasValue(after) ? 1 : 0) - (hasValue(before) ? 1 : 0));
+        long growth = (after == null ? 0L : after.line().length) - (before == null ? 0 : before.line().length);
+        lineBytes.addAndGet(growth);
+        shrunkBytes = Math.max(0, shrunkBytes - growth);
         if (before != null) {
             records--;
-            lineBytes -= before.line().length;
         }
         if (after != null) {
             records++;
-            lineBytes += after.line().length;
             maxTimestamp = maxTimestamp.max(after.versioned().maxTimestamp());
             counter = Math.max(counter, after.versioned().context().get(actor));
         }
@@ -97,8 +117,17 @@ final class Summary {
         return records;
     }
 
+    long shrunkBytes() {
+        return shrunkBytes;
+    }
+
+    void markCompacted(long shrunkBefore) {
+        shrunkBytes = Math.max(0, shrunkBytes - shrunkBefore);
+    }
+
+    /** Callable from any thread. */
     long lineBytes() {
-        return lineBytes;
+        return lineBytes.get();
     }
 
     HybridTimestamp maxTimestamp() {

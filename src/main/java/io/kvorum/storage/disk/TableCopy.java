@@ -3,6 +3,7 @@ package io.kvorum.storage.disk;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
+import io.kvorum.port.Tables;
 import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import java.io.IOException;
@@ -21,6 +22,8 @@ public final class TableCopy {
     private byte[] scanned = Rows.RECORDS;
     /** The next section whose records are looked up; -1 while the scan works. */
     private int section = -1;
+
+    private boolean lostKeys;
 
     /** @param damage is told what cannot be read, and may throw to end the copy */
     public TableCopy(Table table, Consumer<Record> sink, Consumer<String> damage) {
@@ -44,6 +47,28 @@ public final class TableCopy {
         }
     }
 
+    /** Whether hash rows were damaged too, so that intact records may have been missed. */
+    public boolean lostKeys() {
+        return lostKeys;
+    }
+
+    /** Reads the records of a single file. They may be outdated, so the sink must merge them. */
+    public static void read(Tables.TableFile file, Consumer<Record> sink, Consumer<String> damage) throws IOException {
+        try {
+            file.read(row -> {
+                try {
+                    if (Rows.isRecord(row.key())) {
+                        sink.accept(Rows.decode(Rows.keyOf(row.key()), row.value()));
+                    }
+                } catch (DamagedTableException e) {
+                    damage.accept(e.getMessage());
+                }
+            });
+        } catch (DamagedTableException e) {
+            damage.accept(e.getMessage());
+        }
+    }
+
     private boolean take(byte[] row, byte[] line) throws IOException {
         sink.accept(Rows.decode(Rows.keyOf(row), line));
         scanned = Table.after(row);
@@ -57,6 +82,7 @@ public final class TableCopy {
                 return true;
             });
         } catch (DamagedTableException e) {
+            lostKeys = true;
             damage.accept("keys of section " + section + " of the ring");
         }
     }

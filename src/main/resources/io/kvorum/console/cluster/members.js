@@ -15,13 +15,16 @@ export function Members({ members, colour }) {
 
 /** @param {{member: import('../node/types.js').Member, colour: (id: string) => string}} props */
 function Row({ member, colour }) {
-  const { diskUsedBytes: disk, diskFreeBytes: free } = member;
+  const { diskUsedBytes: disk, diskFreeBytes: free, storage } = member;
+  const room = free === null ? null : Math.max(0, free - (storage?.reserveBytes ?? 0));
   const cells = [
     [h(Badge, { tone: toneOf(member) }, member.state), h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
     percent(member.share),
     member.keys === null ? '–' : number(member.keys),
-    h(Usage, { label: `Memory of ${member.id}`, used: member.memoryUsedBytes, limit: member.memoryLimitBytes }),
-    h(Usage, { label: `Disk of ${member.id}`, used: disk, limit: disk === null || free === null ? null : disk + free }),
+    storage?.engine === 'disk'
+      ? 'records on disk'
+      : h(Usage, { label: `Memory of ${member.id}`, used: member.memoryUsedBytes, limit: member.memoryLimitBytes }),
+    h(Usage, { label: `Disk of ${member.id}`, used: disk, limit: disk === null || room === null ? null : disk + room }),
   ];
   return h('tr', null,
     h('th', { scope: 'row' }, h(NodeName, { id: member.id, colour }), member.self && h('span', { class: 'self' }, ' serves this page'),

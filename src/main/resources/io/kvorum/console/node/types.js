@@ -17,6 +17,7 @@
  * @property {number | null} diskFreeBytes
  * @property {number | null} memoryUsedBytes
  * @property {number | null} memoryLimitBytes
+ * @property {{engine: string, reserveBytes: number}} [storage]
  * @property {number} [copied]
  * @property {{state: string, detail: string | null} | null} [voting]
  * @property {{state: string, detail: string | null} | null} [clock]

@@ -7,6 +7,7 @@ import static io.kvorum.testing.Topologies.moving;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
@@ -26,9 +27,13 @@ class MovePlanTest {
 
     /** One node with 100 MiB becomes three. It is over its limit, which is no matter, for it gains nothing. */
     private static MovePlan growing(NodeStatus b, NodeStatus c) {
+        return growing(status(100, 90, 0), b, c);
+    }
+
+    private static MovePlan growing(NodeStatus a, NodeStatus b, NodeStatus c) {
         Topology moving = moving(applied(founded("a"), "bc"), new RingMembers(ids("abc")), Rings.USUAL);
         Layout layout = Layout.of(moving, QuorumSpec.majoritiesOf(1), 8);
-        return MovePlan.of(layout, layout.next(), Map.of("a", status(100, 90, 0), "b", b, "c", c));
+        return MovePlan.of(layout, layout.next(), Map.of("a", a, "b", b, "c", c));
     }
 
     @Test
@@ -46,5 +51,38 @@ class MovePlanTest {
                 .contains(
                         "b would hold 100.0 MiB in its memory, and may hold 99.0 MiB",
                         "c would receive 100.0 MiB, and its disk has 50.0 MiB free");
+    }
+
+    private static NodeStatus onDisk(long tableMib, long recordMib, long freeMib) {
+        StorageStatus storage = new StorageStatus("disk", 30 * MIB, tableMib * MIB, recordMib * MIB);
+        return new NodeStatus(
+                NodeStatus.UP,
+                null,
+                null,
+                1,
+                null,
+                999 * MIB,
+                freeMib * MIB,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                storage);
+    }
+
+    @Test
+    void a_table_needs_room_above_the_reserve_and_grows_in_memory_to_its_uncompressed_size() {
+        assertThat(growing(onDisk(100, 400, 0), onDisk(0, 0, 130), status(0, 400, 400))
+                        .misfit())
+                .isNull();
+        assertThat(growing(onDisk(100, 400, 0), onDisk(0, 0, 129), status(0, 399, 400))
+                        .misfit())
+                .contains(
+                        "b would hold 100.0 MiB on its disk, and may hold 99.0 MiB",
+                        "c would hold 400.0 MiB in its memory");
     }
 }

@@ -1,0 +1,139 @@
+package io.kvorum.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.Java;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with real RocksDB on a volume that runs full. */
+@Tag("long")
+class FullDiskIT {
+
+    private static final int VOLUME_MIB = 96;
+    private static final int VALUES_PER_MIB = 8;
+    private static final int DISK_FULL = 507;
+
+    @TempDir
+    private Path directory;
+
+    private final List<String> surprises = new CopyOnWriteArrayList<>();
+    private final List<Integer> held = new ArrayList<>();
+    private Path volume;
+    private SmallDisk disk;
+    private NemesisNode node;
+
+    @BeforeEach
+    void mount() {
+        Requirements.require();
+        volume = directory.resolve("volume");
+        disk = new SmallDisk(volume);
+        String address = "127.0.0.1:" + FreePorts.some(1).get(0);
+        List<String> java = List.of(
+                "-jar",
+                Java.kvorumJar().toString(),
+                "server",
+                "--id=node1",
+                "--addr=" + address,
+                "--data-dir=" + volume,
+                "--set=storage.engine=disk",
+                "--set=limits.diskReserveBytes=" + (4 << 20),
+                "--set=quorum.timeoutMs=15000",
+                "--set=log.requests=none");
+        node = new NemesisNode(1, address, directory, List.of(), java, surprises::add);
+        disk.mount(VOLUME_MIB);
+    }
+
+    @AfterEach
+    void unmount() {
+        if (node != null) {
+            node.close();
+            disk.close();
+        }
+        assertThat(surprises).isEmpty();
+    }
+
+    @Test
+    void a_full_volume_serves_reads_and_takes_deletes_whoever_has_filled_it() throws IOException {
+        node.start();
+        node.awaitReady();
+        writeUntil(24);
+        Path ballast = volume.resolve("node1/ballast");
+        node.until("has its ballast", () -> ballast.toFile().length() >= 13 << 20);
+        writeUntil(56);
+
+        deleteEach(10);
+        node.until("has the room of a tenth back", () -> tableMib() < 52);
+
+        disk.fill(0);
+        node.until("has released its ballast", () -> Files.notExists(ballast));
+        node.until("refuses values", () -> node.api().put("probe", "v").status() == DISK_FULL);
+        deleteEach(2);
+        awaitOk(() -> node.api().put("after the deletes", "v").status());
+
+        node.kill();
+        Files.deleteIfExists(ballast);
+        disk.fill(0);
+        node.start();
+        node.awaitReady();
+        assertThat(node.api().put("probe", "v").status()).isEqualTo(DISK_FULL);
+        assertThat(node.api().get("after the deletes").value()).isEqualTo("v");
+        assertThat(node.api().get("k0").status()).isEqualTo(404);
+        assertThat(held)
+                .allMatch(key -> value(key).equals(node.api().get("k" + key).value()));
+
+        disk.free();
+        awaitOk(() -> node.api().put("probe", "v").status());
+        node.terminate();
+    }
+
+    /** Random, so that it does not compress. */
+    private static String value(int key) {
+        byte[] bytes = new byte[(1 << 20) / VALUES_PER_MIB / 4 * 3];
+        new Random(key).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private void writeUntil(int mib) {
+        while (held.size() < mib * VALUES_PER_MIB) {
+            int key = held.size();
+            awaitOk(() -> node.api().put("k" + key, value(key)).status());
+            held.add(key);
+        }
+    }
+
+    private void deleteEach(int nth) {
+        for (int key : List.copyOf(held)) {
+            if (key % nth == 0) {
+                awaitOk(() -> node.api().delete("k" + key).status());
+            }
+        }
+        held.removeIf(key -> key % nth == 0);
+    }
+
+    /** A write may be refused until a checkpoint or a compaction has ended. */
+    private void awaitOk(IntSupplier write) {
+        if (write.getAsInt() / 100 != 2) {
+            node.until("takes the write", () -> write.getAsInt() / 100 == 2);
+        }
+    }
+
+    private long tableMib() throws IOException {
+        try (var files = Files.list(volume.resolve("node1/table-1"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum() >> 20;
+        }
+    }
+}
