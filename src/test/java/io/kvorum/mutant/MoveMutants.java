@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 final class MoveMutants {
     private static final String MOVES = "replication/moves/Moves.java";
     private static final String PLANNER = "replication/moves/MovePlanner.java";
-    private static final String COORDINATOR = "replication/Coordinator.java";
+    private static final String READ_PATH = "replication/ReadPath.java";
+    private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String LAYOUT = "replication/Layout.java";
     private static final String ROUND = "replication/paxos/RoundCoordination.java";
     private static final String COPY = "replication/transfer/MoveCopy.java";
@@ -54,7 +55,7 @@ final class MoveMutants {
                             "write-counts-present-replicas-only",
                             "During a move a write needs no quorum of the next replicas.")
                     .in(
-                            COORDINATOR,
+                            WRITE_PATH,
                             WRITE_QUORUM,
                             "new WriteCoordination(request, new Quorum(quorum.replicas(), quorum.required()), asOf.spec()")
                     .caughtByTest(
@@ -64,17 +65,17 @@ final class MoveMutants {
                             "write-counts-next-replicas-only",
                             "During a move a write needs no quorum of the present replicas.")
                     .in(
-                            COORDINATOR,
+                            WRITE_PATH,
                             WRITE_QUORUM,
                             "new WriteCoordination(request, quorum.isJoint() ? quorum.next() : quorum, asOf.spec()")
                     .caughtByTest(
                             REQUESTS + "write_needs_its_quorum_of_the_present_replicas",
                             "the write must miss the replicas that leave"),
             Mutant.of("read-counts-present-replicas-only", "During a move a read needs no quorum of the next replicas.")
-                    .in(COORDINATOR, READ_QUORUM, readingFrom("new Quorum(quorum.replicas(), quorum.required())"))
+                    .in(READ_PATH, READ_QUORUM, readingFrom("new Quorum(quorum.replicas(), quorum.required())"))
                     .caughtByTest(REQUESTS + "node_that_has_not_heard_of_the_switch_reads_nothing_old", UNHEARD),
             Mutant.of("read-counts-next-replicas-only", "During a move a read needs no quorum of the present replicas.")
-                    .in(COORDINATOR, READ_QUORUM, readingFrom("(quorum.isJoint() ? quorum.next() : quorum)"))
+                    .in(READ_PATH, READ_QUORUM, readingFrom("(quorum.isJoint() ? quorum.next() : quorum)"))
                     .caughtByTest(ONLY_PRESENT, "the read must come before the copy"),
             Mutant.of("list-counts-present-replicas-only", "During a move a list needs no quorum of the next replicas.")
                     .in(LAYOUT, "(next == null || next.isCoveredBy(holding, required))", "true")
@@ -113,7 +114,7 @@ final class MoveMutants {
                             "read-ignores-another-layout",
                             "A read that hears of another layout answers by the one with which it began.")
                     .in(
-                            COORDINATOR,
+                            READ_PATH,
                             "return layout.get().hasMoved(request.key(), asOf)",
                             "return layout.get().version() == asOf.version() && layout.get().hasMoved(request.key(), asOf)")
                     .caughtByTest(REQUESTS + "read_of_a_coordinator_that_slept_through_a_move_begins_again", SLEPT),
@@ -158,7 +159,7 @@ final class MoveMutants {
                             RECORDS + "member_keeps_its_copies_while_the_switch_takes_long",
                             "the switch must be ten seconds late"),
             Mutant.of("departed-node-repairs-alone", "A node that has left gives up when its read repair is refused.")
-                    .in(COORDINATOR, "read.needsRepairByMember()", "false")
+                    .in(READ_PATH, "read.needsRepairByMember()", "false")
                     .caughtByTest(
                             RECORDS + "departed_node_reads_an_old_value_that_the_next_replicas_lack",
                             "a departed node must read an old value during the copy"),

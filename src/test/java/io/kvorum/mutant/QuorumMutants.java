@@ -7,7 +7,8 @@ import java.util.List;
 final class QuorumMutants {
     private static final String READ = "replication/ReadCoordination.java";
     private static final String WRITE = "replication/WriteCoordination.java";
-    private static final String COORDINATOR = "replication/Coordinator.java";
+    private static final String READ_PATH = "replication/ReadPath.java";
+    private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String DEADLINE =
             "        deadline = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::expired);\n";
 
@@ -183,12 +184,12 @@ final class QuorumMutants {
                     .in("http/TakenCalls.java", "if (!taken.add(id)) {", "if (!taken.add(id) && id.isEmpty()) {")
                     .caughtBySeed(76, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("moved-replicas-skipped", "A write is acknowledged by replicas that are none any more.")
-                    .in(COORDINATOR, "!inForce.hasMoved(request.key(), asOf)", "request != null")
+                    .in(WRITE_PATH, "!inForce.hasMoved(request.key(), asOf)", "request != null")
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a write in 2,500 seeds"),
             Mutant.of("moved-read-not-repeated", "A read is answered by replicas that are none any more.")
-                    .in(COORDINATOR, "layout.get().hasMoved(request.key(), asOf)", "asOf == null")
+                    .in(READ_PATH, "layout.get().hasMoved(request.key(), asOf)", "asOf == null")
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a read in 2,500 seeds"));

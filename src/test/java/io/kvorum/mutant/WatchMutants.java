@@ -5,7 +5,7 @@ import java.util.List;
 /** Watches, in the order of the rules of {@code src/docs/internals/watches.md}. */
 final class WatchMutants {
     private static final String STORE = "storage/table/MemoryStore.java";
-    private static final String COORDINATOR = "replication/Coordinator.java";
+    private static final String READ_PATH = "replication/ReadPath.java";
     private static final String MEMBER = "replication/watch/MemberJournal.java";
     private static final String SUBSCRIPTION = "replication/watch/Subscription.java";
     private static final String DIRTY = "replication/watch/DirtyKey.java";
@@ -53,7 +53,7 @@ final class WatchMutants {
                             SCHEDULES + "value_that_was_sent_outlives_the_replica_that_had_it_alone",
                             "two nodes must die right after the event"),
             Mutant.of("watch-reads-reserved-key-plainly", "A view shows a half-written round without completing it.")
-                    .in(COORDINATOR, "true,\n                observer));", "false, observer));")
+                    .in(READ_PATH, "true, observer);", "false, observer);")
                     .caughtByTest(SCHEDULES + "half_written_round_is_not_sent", "a round must stop half way"),
             Mutant.of("reads-of-a-key-overlap", "A view begins a read of a key while another one runs.")
                     .in(DIRTY, "if (isRunning() || isQueued) {", "if (isQueued) {")

@@ -1,0 +1,182 @@
+package io.kvorum.replication;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.quorum.Quorum;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListRequest;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** Decides whom the {@link Coordinator} asks for a read or a list, and when it asks again or leaves the key to Paxos. */
+final class ReadPath {
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Supplier<Layout> layout;
+    private final Rounds rounds;
+    private final RequestChecks checks;
+    private final ReadCoordination.Shared reads;
+    private final ListCoordination.Shared lists;
+
+    ReadPath(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Supplier<Layout> layout,
+            Rounds rounds,
+            LargeReads largeReads) {
+        this.settings = settings;
+        this.ports = ports;
+        this.layout = layout;
+        this.rounds = rounds;
+        this.checks = new RequestChecks(ports, layout);
+        this.reads = new ReadCoordination.Shared(
+                new ReadRepair(settings, ports),
+                new ReplicaPace(settings.peerTimeoutMillis()),
+                largeReads,
+                new DeferredCalls(ports.scheduler(), settings.busy().reads()));
+        this.lists = new ListCoordination.Shared(
+                new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
+    }
+
+    Future<ReadAnswer> read(ReadRequest request) {
+        if (request.isLinearizable()) {
+            return readInRounds(request);
+        }
+        return rounds.isBeingReadAsReserved(request.key()) && isMetByMajority(request.r())
+                ? readReserved(request)
+                : readFromReplicas(request, true, null);
+    }
+
+    private boolean isMetByMajority(QuorumLevel r) {
+        Layout inForce = layout.get();
+        inForce.requirePossible(r);
+        return Layout.required(r, QuorumSpec::r).applyAsInt(inForce.spec())
+                <= inForce.spec().majority();
+    }
+
+    private Future<ReadAnswer> readInRounds(ReadRequest request) {
+        rounds.requirePossible();
+        checks.requireTime(request.deadlineNanos());
+        return rounds.read(request.key(), request.deadlineNanos());
+    }
+
+    private Future<ReadAnswer> readReserved(ReadRequest request) {
+        checks.requireTime(request.deadlineNanos());
+        return rounds.readReserved(request.key(), request.deadlineNanos());
+    }
+
+    Future<ReadAnswer> repair(String key) {
+        return readFromReplicas(internalRead(key));
+    }
+
+    Future<ReadAnswer> readMonotonically(String key, ReplicaObserver observer) {
+        return readFromReplicas(internalRead(key), true, observer);
+    }
+
+    private ReadRequest internalRead(String key) {
+        return new ReadRequest(key, RequestOptions.NONE, ports.nanosIn(settings.peerTimeoutMillis()));
+    }
+
+    Future<ReadAnswer> readFromReplicas(ReadRequest request) {
+        return readFromReplicas(request, false, null);
+    }
+
+    /**
+     * @param heedsPromises whether a key that turns out to be reserved is read linearizably
+     * @param observer null but for a monotonic read
+     */
+    private Future<ReadAnswer> readFromReplicas(ReadRequest request, boolean heedsPromises, ReplicaObserver observer) {
+        Layout asOf = layout.get();
+        asOf.requirePossible(request.r());
+        ToIntFunction<QuorumSpec> required =
+                observer == null ? Layout.required(request.r(), QuorumSpec::r) : QuorumSpec::monotonicR;
+        Quorum quorum = RequestChecks.quorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
+        checks.requireTime(request.deadlineNanos());
+        ReadCoordination read = new ReadCoordination(
+                        request, askingOrder(quorum.nodes(), reads.pace()), quorum, asOf, settings, ports, reads)
+                .monotonic(observer);
+        return read.start().transform((answer, failure) -> {
+            if (failure != null
+                    && heedsPromises
+                    && read.isOvertakenByRound()
+                    && !ports.isOver(request.deadlineNanos())) {
+                return readReserved(request);
+            }
+            if (failure != null && checks.mayRetry(asOf, request.deadlineNanos())) {
+                return readFromReplicas(request, heedsPromises, observer);
+            }
+            if (failure != null) {
+                return read.needsRepairByMember()
+                        ? repairByMember(request, quorum, failure)
+                                .compose(repaired -> readFromReplicas(request, heedsPromises, observer))
+                        : Future.failedFuture(failure);
+            }
+            if (heedsPromises && settings.goesByRounds(answer.versioned())) {
+                return readReserved(request);
+            }
+            // The replicas that answered may be none any more, and newer writes have gone to others.
+            return layout.get().hasMoved(request.key(), asOf)
+                    ? readFromReplicas(request, heedsPromises, observer)
+                    : Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()));
+        });
+    }
+
+    /**
+     * Replicas take no old value from a node that has left, because it may have been deleted since. During a move the next replicas lack
+     * most old values, so each blocking read at such a node would fail.
+     *
+     * @param failure of the read, which stands unless the repair leaves time for another try
+     */
+    private Future<Void> repairByMember(ReadRequest request, Quorum quorum, Throwable failure) {
+        String member = askingOrder(quorum.replicas(), reads.pace()).get(0);
+        return ports.replicas()
+                .repair(member, request.key(), request.deadlineNanos())
+                .transform(repaired -> repaired.succeeded() && !ports.isOver(request.deadlineNanos())
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(failure));
+    }
+
+    Future<ListAnswer> list(ListRequest request) {
+        checks.requireTime(request.deadlineNanos());
+        layout.get().requirePossible(request.options().get(RequestFields.R));
+        return new ListCoordination(
+                        request,
+                        settings,
+                        ports,
+                        new ListCoordination.Cluster(
+                                layout, asOf -> askingOrder(asOf.nodes(), lists.pace()), this::readFromReplicas),
+                        lists)
+                .start();
+    }
+
+    int waitingReads() {
+        return reads.largeReads().waiting();
+    }
+
+    /** This node first, for it answers soonest; nodes that keep being late after the others, nodes known to be down last. */
+    private List<String> askingOrder(List<String> nodes, ReplicaPace pace) {
+        List<String> order = new ArrayList<>(nodes.size());
+        List<String> slow = new ArrayList<>(0);
+        List<String> down = new ArrayList<>(0);
+        if (nodes.contains(settings.self())) {
+            order.add(settings.self());
+        }
+        for (String node : nodes) {
+            if (!node.equals(settings.self())) {
+                (!ports.replicas().admits(node) ? down : pace.isSlow(node) ? slow : order).add(node);
+            }
+        }
+        reads.deferred().prefer(order, nodes.contains(settings.self()) ? 1 : 0);
+        order.addAll(slow);
+        order.addAll(down);
+        return order;
+    }
+}

@@ -1,0 +1,48 @@
+package io.kvorum.replication;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.quorum.Quorum;
+import io.kvorum.quorum.QuorumSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** What reads and writes both check before an attempt. */
+final class RequestChecks {
+    private final ReplicationPorts ports;
+    private final Supplier<Layout> layout;
+
+    RequestChecks(ReplicationPorts ports, Supplier<Layout> layout) {
+        this.ports = ports;
+        this.layout = layout;
+    }
+
+    static Quorum quorum(Layout asOf, String key, ToIntFunction<QuorumSpec> needed, FailureCode code) {
+        Quorum quorum = asOf.quorum(key, needed);
+        List<String> replicas = quorum.replicas();
+        int required = quorum.required();
+        if (replicas.size() < required) {
+            throw new KvorumException(
+                    code,
+                    "The request needs " + required + " replicas and the cluster has " + replicas.size()
+                            + (replicas.size() == 1 ? " member" : " members")
+                            + "; add members or ask for a smaller quorum",
+                    Map.of("required", required, "members", replicas.size()));
+        }
+        return quorum;
+    }
+
+    void requireTime(long deadlineNanos) {
+        if (ports.isOver(deadlineNanos)) {
+            throw new KvorumException(
+                    FailureCode.DEADLINE_EXPIRED, "The request's time was over before this node began to work on it");
+        }
+    }
+
+    /** Whether a request that has failed gets another try, because another layout has been elected since it began. */
+    boolean mayRetry(Layout asOf, long deadlineNanos) {
+        return layout.get().version() != asOf.version() && !ports.isOver(deadlineNanos);
+    }
+}

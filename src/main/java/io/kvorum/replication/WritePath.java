@@ -1,0 +1,244 @@
+package io.kvorum.replication;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.quorum.Quorum;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.request.AnswerJson;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.PreferenceList;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Sibling;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Decides whether the {@link Coordinator} replicates a write, forwards it or leaves it to Paxos, and when it sends it again. */
+final class WritePath {
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Supplier<Layout> layout;
+    private final Rounds rounds;
+    private final RequestChecks checks;
+    private final Hints hints;
+    private final ReadPath reads;
+    private final WriteFanOut copies;
+
+    WritePath(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Supplier<Layout> layout,
+            Rounds rounds,
+            Hints hints,
+            ReadPath reads) {
+        this.settings = settings;
+        this.ports = ports;
+        this.layout = layout;
+        this.rounds = rounds;
+        this.checks = new RequestChecks(ports, layout);
+        this.hints = hints;
+        this.reads = reads;
+        this.copies = new WriteFanOut(settings.self(), settings.busy().writes(), ports);
+    }
+
+    Future<WriteAnswer> write(WriteRequest request) {
+        Layout asOf = layout.get();
+        asOf.requirePossible(request.w());
+        Quorum quorum = RequestChecks.quorum(
+                asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
+        PreferenceList replicas = new PreferenceList(quorum.replicas());
+        checks.requireTime(request.deadlineNanos());
+        if (request.needsRounds() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
+            rounds.requirePossible();
+            return rounds.write(request, replicas);
+        }
+        if (!replicas.contains(settings.self())) {
+            return forward(request, replicas, asOf);
+        }
+        requireReachable(quorum);
+        if (request.keepsExpiry()) {
+            return seen(request).compose(seen -> toReplicas(request.expiringWith(seen.versioned()), quorum, asOf));
+        }
+        if (request.changesEnd()) {
+            return seen(request)
+                    .compose(seen -> settings.goesByRounds(seen.versioned())
+                            ? rounds.write(request, replicas)
+                            : toReplicas(repeating(request, seen), quorum, asOf));
+        }
+        return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
+                ? readFirst(request).compose(seen -> toReplicas(seen, quorum, asOf))
+                : toReplicas(request, quorum, asOf);
+    }
+
+    /**
+     * A tombstone replaces only what it covers, and this replica may have missed what others acknowledged. Who deletes a
+     * key unread wants all of that gone.
+     */
+    private Future<WriteRequest> readFirst(WriteRequest delete) {
+        return seen(delete).map(seen -> delete.having(seen.versioned()));
+    }
+
+    /** What there is of a key before it is written. */
+    private Future<ReadAnswer> seen(WriteRequest request) {
+        return reads.readFromReplicas(new ReadRequest(request.key(), RequestOptions.NONE, request.deadlineNanos()))
+                .recover(failure -> Future.failedFuture(new KvorumException(
+                        FailureCode.WRITE_QUORUM_UNAVAILABLE, whyReadFirst(request) + failure.getMessage())));
+    }
+
+    private static String whyReadFirst(WriteRequest request) {
+        if (request.keepsExpiry()) {
+            return "A write with ttl=keep reads first which expiry there is: ";
+        }
+        return request.changesEnd()
+                ? "A change of the end reads first what is to end: "
+                : "A delete without a context reads first what there is to delete: ";
+    }
+
+    /** @throws KvorumException when there is no value, or more than the one that an end can belong to */
+    private static WriteRequest repeating(WriteRequest change, ReadAnswer seen) {
+        if (!AnswerJson.isFound(seen)) {
+            throw AnswerJson.notFound(seen, seen.contextOrNull());
+        }
+        Sibling only = AnswerJson.onlyValue(seen.versioned());
+        if (only == null) {
+            throw new KvorumException(
+                    FailureCode.TOO_MANY_SIBLINGS,
+                    "The key has " + seen.versioned().values().size()
+                            + " values, of which each has its own end; write the one that is to stay, with the context of a GET");
+        }
+        return change.repeating(only, seen.versioned());
+    }
+
+    private Future<WriteAnswer> toReplicas(WriteRequest request, Quorum quorum, Layout asOf) {
+        WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints, copies);
+        return write.start().transform((met, failure) -> {
+            if (failure == null) {
+                return onReplicasInForce(request, asOf, met);
+            }
+            PreferenceList replicas = new PreferenceList(quorum.replicas());
+            if (ReplicaFailures.isReserved(failure)) {
+                return rounds.write(request.asAsked(), replicas);
+            }
+            Sibling sent = write.leftToRounds();
+            if (sent != null) {
+                return rounds.finish(request, sent);
+            }
+            return write.isMinted()
+                            && ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
+                            && checks.mayRetry(asOf, request.deadlineNanos())
+                    ? sendAgain(request, write.answer(), List.of())
+                    : deleteThroughOthers(request, replicas, failure)
+                            .compose(deleted -> onReplicasInForce(request, asOf, deleted));
+        });
+    }
+
+    /**
+     * A full memory takes no tombstone of a key that it never held, and a disk may be too full for any. Another replica may hold
+     * the key, and must get rid of it all the more.
+     */
+    private Future<WriteAnswer> deleteThroughOthers(WriteRequest request, PreferenceList replicas, Throwable failure) {
+        boolean full = ReplicaFailures.isFull(failure);
+        List<String> others = replicas.nodes().stream()
+                .filter(node ->
+                        !node.equals(settings.self()) && ports.replicas().admits(node))
+                .toList();
+        return full && request.isDelete() && !request.forwarded() && !others.isEmpty()
+                ? forwardToNext(request, others, 0, failure)
+                : Future.failedFuture(failure);
+    }
+
+    /** The replicas may have changed while they were asked; an ack speaks of those in force when it is given. */
+    private Future<WriteAnswer> onReplicasInForce(WriteRequest request, Layout asOf, WriteAnswer met) {
+        Layout inForce = layout.get();
+        if (!inForce.hasMoved(request.key(), asOf)) {
+            return Future.succeededFuture(met.shownAt(ports.clock().wallMillis()));
+        }
+        // A node may have dropped what it acknowledged under another elected layout.
+        return sendAgain(
+                request,
+                met,
+                inForce.version() == asOf.version() ? met.evidence().nodes() : List.of());
+    }
+
+    private Future<WriteAnswer> sendAgain(WriteRequest request, WriteAnswer written, List<String> acked) {
+        Layout asOf = layout.get();
+        MovedReplicas moved = new MovedReplicas(request, written, asOf, settings, ports, hints);
+        return moved.start(acked).transform((met, failure) -> {
+            if (failure == null) {
+                return onReplicasInForce(request, asOf, met);
+            }
+            if (moved.isLeftToRounds()) {
+                return rounds.finish(request, written.versioned().last());
+            }
+            return checks.mayRetry(asOf, request.deadlineNanos())
+                    ? sendAgain(request, written, List.of())
+                    : Future.failedFuture(failure);
+        });
+    }
+
+    /** A write that cannot reach W must not leave traces on the replicas that it could reach. */
+    private void requireReachable(Quorum quorum) {
+        List<String> replicas = quorum.replicas();
+        int required = quorum.required();
+        List<String> down = new ArrayList<>();
+        for (String node : replicas) {
+            if (!node.equals(settings.self()) && !ports.replicas().admits(node)) {
+                down.add(node);
+            }
+        }
+        int reachable = replicas.size() - down.size();
+        if (reachable < required) {
+            throw new KvorumException(
+                    FailureCode.WRITE_QUORUM_UNAVAILABLE,
+                    "The write needs " + required + " replicas and " + reachable + " can be reached; down: " + down,
+                    Map.of("required", required, "reachable", reachable, "down", down));
+        }
+        if (quorum.isJoint()) {
+            requireReachable(quorum.next());
+        }
+    }
+
+    /** A node learns what its caller knows before it answers. So after a switch it is the one that knows better, and passes the write on. */
+    private Future<WriteAnswer> forward(WriteRequest request, PreferenceList replicas, Layout asOf) {
+        if (request.forwarded() && asOf.version() == 0) {
+            throw new KvorumException(
+                    FailureCode.UNAVAILABLE,
+                    "This node is no replica of the key in its ring of epoch "
+                            + asOf.ring().epoch() + "; the sender's ring differs");
+        }
+        List<String> live = replicas.nodes().stream()
+                .filter(ports.replicas()::admits)
+                .sorted(Comparator.comparing(ports.replicas()::suspects))
+                .toList();
+        return forwardToNext(request, live, 0, null)
+                .recover(failure ->
+                        ReplicaFailures.isForAnother(failure) && checks.mayRetry(asOf, request.deadlineNanos())
+                                ? write(request)
+                                : Future.failedFuture(failure));
+    }
+
+    private Future<WriteAnswer> forwardToNext(WriteRequest request, List<String> live, int next, Throwable last) {
+        boolean late = ports.isOver(request.deadlineNanos());
+        if (next == live.size() || late) {
+            return Future.failedFuture(new KvorumException(
+                    FailureCode.WRITE_QUORUM_UNAVAILABLE,
+                    "None of the key's replicas could take the write"
+                            + (late ? " in time" : "")
+                            + (last == null ? "; all are down" : "; the last said: " + last.getMessage())));
+        }
+        String node = live.get(next);
+        ports.listener().forwarded(node);
+        return ports.replicas()
+                .forward(node, request)
+                .recover(failure -> ReplicaFailures.isForAnother(failure)
+                        ? forwardToNext(request, live, next + 1, failure)
+                        : Future.failedFuture(failure));
+    }
+}
