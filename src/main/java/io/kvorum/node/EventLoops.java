@@ -1,12 +1,12 @@
 package io.kvorum.node;
 
 import io.kvorum.bus.NodeBus;
+import io.kvorum.runtime.VertxNetty;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ public final class EventLoops {
     /** @param count loops that the node is to use; in a smaller pool, some of them are the same */
     EventLoops(Vertx vertx, int count) {
         this.vertx = vertx;
-        this.group = ((VertxInternal) vertx).nettyEventLoopGroup();
+        this.group = VertxNetty.eventLoops(vertx);
         this.count = count;
         group.forEach(pool::add);
         this.home = count == 1 ? 0 : pool.indexOf(group.next());

@@ -12,6 +12,7 @@ import io.kvorum.http.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.TlsPort;
 import io.kvorum.port.Clock;
+import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.tls.NodeCertificates;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -20,7 +21,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -104,7 +104,7 @@ final class HttpVerticle extends VerticleBase {
                 BuildVersion.read());
         HttpServer bare = vertx.createHttpServer(api.serverOptions());
         server = certificates == null ? api.attachTo(bare) : api.attachTo(bare, tlsPort()::receive);
-        Promise<SocketAddress> here = ((ContextInternal) context).promise();
+        Promise<SocketAddress> here = VertxContexts.promise(context);
         address.onComplete(here);
         return here.future()
                 .compose(server::listen)

@@ -19,6 +19,7 @@ import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.RocksTables;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxContexts;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.tls.Credentials;
@@ -31,7 +32,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -137,7 +137,7 @@ public final class Node {
             Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops, NodeTimers timers) {
         Node node = new Node(vertx, config, salvage, eventLoops, timers);
         // Vert.x itself would end all verticles at once.
-        ((VertxInternal) vertx).addCloseHook(node.whenClosing);
+        VertxContexts.addCloseHook(vertx, node.whenClosing);
         // In its own context: that of the caller may be gone when the start ends.
         return apart(vertx, () -> Future.<Void>succeededFuture()
                         .compose(begun -> node.startInOrder())
@@ -151,9 +151,8 @@ public final class Node {
      * children, and end with it, all at once and before it has a chance to stop the node.
      */
     private static Future<Void> apart(Vertx vertx, Supplier<Future<Void>> work) {
-        VertxInternal inner = (VertxInternal) vertx;
-        Promise<Void> done = inner.getOrCreateContext().promise();
-        inner.createEventLoopContext().runOnContext(now -> Future.<Void>succeededFuture()
+        Promise<Void> done = VertxContexts.promise(vertx.getOrCreateContext());
+        VertxContexts.create(vertx).runOnContext(now -> Future.<Void>succeededFuture()
                 .compose(begun -> work.get())
                 .onComplete(done));
         return done.future();
@@ -379,7 +378,7 @@ public final class Node {
                             .compose(closed -> result.succeeded()
                                     ? Future.<Void>succeededFuture()
                                     : Future.failedFuture(result.cause())))
-                    .onComplete(ended -> ((VertxInternal) vertx).removeCloseHook(whenClosing))
+                    .onComplete(ended -> VertxContexts.removeCloseHook(vertx, whenClosing))
                     .onComplete(done);
         }
         return stopped;

@@ -1,12 +1,11 @@
 package io.kvorum.recipe;
 
 import io.kvorum.client.KvConnection;
+import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.PromiseInternal;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,11 +36,10 @@ final class Callbacks {
     }
 
     static Callbacks on(Context context, Confinement confinement) {
-        CloseFuture closing = ((ContextInternal) context).closeFuture();
         return new Callbacks(confinement, task -> context.runOnContext(now -> task.run()), close -> {
             Closeable hook = done -> close.get().onComplete(any -> done.succeed());
-            closing.add(hook);
-            return () -> closing.remove(hook);
+            VertxContexts.addCloseHook(context, hook);
+            return () -> VertxContexts.removeCloseHook(context, hook);
         });
     }
 
@@ -76,7 +74,7 @@ final class Callbacks {
     }
 
     private Future<Void> call(Executor executor, Runnable listener) {
-        PromiseInternal<Void> returned = ((ContextInternal) confinement.context()).promise();
+        Promise<Void> returned = VertxContexts.promise(confinement.context());
         executor.execute(() -> {
             Future<Void> outcome = run(listener);
             try {

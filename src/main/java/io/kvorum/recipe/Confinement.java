@@ -1,10 +1,10 @@
 package io.kvorum.recipe;
 
+import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -13,12 +13,12 @@ import java.util.function.Supplier;
  * lock would hold up the renewals if they ran on its context.
  */
 final class Confinement {
-    private final VertxInternal vertx;
+    private final Vertx vertx;
     private final Context context;
 
     Confinement(Vertx vertx) {
-        this.vertx = (VertxInternal) vertx;
-        this.context = this.vertx.createEventLoopContext();
+        this.vertx = vertx;
+        this.context = VertxContexts.create(vertx);
     }
 
     Context context() {
@@ -27,7 +27,7 @@ final class Confinement {
 
     /** What the work throws becomes the failure of the future. */
     <T> Future<T> run(Supplier<Future<T>> work) {
-        Promise<T> result = vertx.getOrCreateContext().promise();
+        Promise<T> result = VertxContexts.promise(vertx.getOrCreateContext());
         try {
             context.runOnContext(
                     now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));

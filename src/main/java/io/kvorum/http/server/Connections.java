@@ -1,6 +1,7 @@
 package io.kvorum.http.server;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.runtime.VertxNetty;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -12,7 +13,6 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,8 +66,7 @@ public final class Connections {
         if (open > limits.open()) {
             reserved.add(connection);
         }
-        Channel channel =
-                ((HttpServerConnection) connection).channelHandlerContext().channel();
+        Channel channel = VertxNetty.handlerContext(connection).channel();
         if (buffers == null) {
             buffers = new AnswerBuffers(channel.alloc());
         }
@@ -79,13 +78,12 @@ public final class Connections {
     /** Something is under way on a connection, although nothing moves: for now it does not count as silent. */
     public static void keepOpen(HttpConnection connection) {
         // A flush is what is watched, of nothing too.
-        ((HttpServerConnection) connection).channelHandlerContext().channel().flush();
+        VertxNetty.handlerContext(connection).channel().flush();
     }
 
     /** Says whether the request on a connection waits for events, which may take longer than a connection may be silent. */
     public static void setFollowing(HttpConnection connection, boolean following) {
-        ((HttpServerConnection) connection)
-                .channelHandlerContext()
+        VertxNetty.handlerContext(connection)
                 .channel()
                 .attr(SilenceWatch.FOLLOWING)
                 .set(following);
@@ -94,10 +92,8 @@ public final class Connections {
     /** Closes a connection at once. An orderly close waits until the other side has read all that was written. */
     @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
     public static void abort(HttpConnection connection) {
-        ChannelHandlerContext first = ((HttpServerConnection) connection)
-                .channelHandlerContext()
-                .pipeline()
-                .firstContext();
+        ChannelHandlerContext first =
+                VertxNetty.handlerContext(connection).pipeline().firstContext();
         if (first != null) {
             first.close();
         }

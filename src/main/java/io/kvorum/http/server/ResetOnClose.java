@@ -1,12 +1,12 @@
 package io.kvorum.http.server;
 
+import io.kvorum.runtime.VertxNetty;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.HttpServerConnection;
 
 /**
  * Makes a connection end with a TCP reset, whoever closes it: also the kernel, for a process that was killed. In HTTP/1.0 a body
@@ -24,7 +24,7 @@ public final class ResetOnClose extends ChannelOutboundHandlerAdapter {
 
     /** Holds until {@link #cancel}. To be called on the connection's event loop. */
     public static ResetOnClose of(HttpConnection connection) {
-        ChannelHandlerContext http = ((HttpServerConnection) connection).channelHandlerContext();
+        ChannelHandlerContext http = VertxNetty.handlerContext(connection);
         ResetOnClose reset = new ResetOnClose(http.channel());
         if (reset.channel.isActive()) {
             reset.channel.config().setOption(ChannelOption.SO_LINGER, RESET);

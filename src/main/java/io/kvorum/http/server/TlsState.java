@@ -1,12 +1,12 @@
 package io.kvorum.http.server;
 
 import io.kvorum.access.Certified;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.tls.Certificates;
 import io.kvorum.tls.Credentials;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,8 +28,7 @@ public final class TlsState {
 
     /** Null for a connection without TLS. */
     public static TlsState of(HttpConnection connection) {
-        Channel channel =
-                ((HttpServerConnection) connection).channelHandlerContext().channel();
+        Channel channel = VertxNetty.handlerContext(connection).channel();
         return channel.hasAttr(KEY) ? channel.attr(KEY).get() : null;
     }
 
