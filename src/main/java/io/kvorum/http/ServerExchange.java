@@ -11,16 +11,13 @@ import io.kvorum.http.server.TlsState;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.request.RequestField;
-import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +30,6 @@ final class ServerExchange implements Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(ServerExchange.class);
 
     static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("X-Request-Id");
-
-    private static final int WRITTEN_TOGETHER = 64 * 1024;
 
     /** An answer with more bytes counts as memory until it is written. */
     private static final int LARGE_ANSWER = 64 * 1024;
@@ -461,44 +456,6 @@ final class ServerExchange implements Exchange {
                             .send(answer.parts().get(0));
         }
         response.putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(answer.length()));
-        return method().equals(HttpMethod.HEAD) ? response.end() : writeParts(response, answer.parts(), 0);
-    }
-
-    /**
-     * Small parts go together, for each write is a call of the kernel and a packet; and there is never more in the
-     * socket's queue than it takes: a batch of large records must not be in memory twice.
-     */
-    private static Future<Void> writeParts(HttpServerResponse response, List<byte[]> parts, int from) {
-        int next = from;
-        while (next < parts.size() && !response.closed()) {
-            int first = next++;
-            int length = parts.get(first).length;
-            while (next < parts.size() && length + parts.get(next).length <= WRITTEN_TOGETHER) {
-                length += parts.get(next++).length;
-            }
-            Buffer together = joined(parts.subList(first, next), length);
-            if (next == parts.size()) {
-                return response.end(together);
-            }
-            response.write(together);
-            if (response.writeQueueFull()) {
-                int rest = next;
-                Promise<Void> written = Promise.promise();
-                response.drainHandler(
-                        drained -> writeParts(response, parts, rest).onComplete(written));
-                return written.future();
-            }
-        }
-        return response.closed() ? Future.succeededFuture() : response.end();
-    }
-
-    private static Buffer joined(List<byte[]> parts, int length) {
-        if (parts.size() == 1) {
-            // A part is never modified, so it need not be copied; Vert.x wraps bytes by no public method.
-            return BufferInternal.buffer(Unpooled.wrappedBuffer(parts.get(0)));
-        }
-        Buffer joined = Buffer.buffer(length);
-        parts.forEach(joined::appendBytes);
-        return joined;
+        return method().equals(HttpMethod.HEAD) ? response.end() : BodyParts.send(response, answer.parts());
     }
 }

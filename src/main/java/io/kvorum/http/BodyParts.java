@@ -1,0 +1,58 @@
+package io.kvorum.http;
+
+import io.kvorum.runtime.VertxNetty;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.List;
+
+/** Sends a body that is already complete; {@link BodyStream} sends the others. */
+final class BodyParts {
+    private static final int WRITTEN_TOGETHER = 64 * 1024;
+
+    private BodyParts() {}
+
+    /** Writes the parts and ends the response. */
+    static Future<Void> send(HttpServerResponse response, List<byte[]> parts) {
+        return writeParts(response, parts, 0);
+    }
+
+    /**
+     * Small parts go together, for each write is a call of the kernel and a packet; and there is never more in the
+     * socket's queue than it takes: a batch of large records must not be in memory twice.
+     */
+    private static Future<Void> writeParts(HttpServerResponse response, List<byte[]> parts, int from) {
+        int next = from;
+        while (next < parts.size() && !response.closed()) {
+            int first = next++;
+            int length = parts.get(first).length;
+            while (next < parts.size() && length + parts.get(next).length <= WRITTEN_TOGETHER) {
+                length += parts.get(next++).length;
+            }
+            Buffer together = joined(parts.subList(first, next), length);
+            if (next == parts.size()) {
+                return response.end(together);
+            }
+            response.write(together);
+            if (response.writeQueueFull()) {
+                int rest = next;
+                Promise<Void> written = Promise.promise();
+                response.drainHandler(
+                        drained -> writeParts(response, parts, rest).onComplete(written));
+                return written.future();
+            }
+        }
+        return response.closed() ? Future.succeededFuture() : response.end();
+    }
+
+    private static Buffer joined(List<byte[]> parts, int length) {
+        if (parts.size() == 1) {
+            // A part is never modified, so it need not be copied.
+            return VertxNetty.wrap(parts.get(0), 0, length);
+        }
+        Buffer joined = Buffer.buffer(length);
+        parts.forEach(joined::appendBytes);
+        return joined;
+    }
+}
