@@ -20,6 +20,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.TransferPage;
@@ -96,6 +97,9 @@ public final class CoordinatorMessages {
      * @param deadlineNanos on this node's monotonic clock
      */
     public record ListHeld(KeysRequest request, long deadlineNanos) implements AboutKeys<HeldKeys> {}
+
+    /** As {@link StorageMessages.ScanBuckets}, unless this node is still receiving those keys. */
+    public record GetBucketDigests(BucketDigests.Request request) implements AboutNode<BucketDigests> {}
 
     /** Begin a stream of events; answered with the follower's number. Whoever got one must say {@link Unfollow} in the end. */
     public record Follow(WatchRequest request) implements AboutNode<Long> {}

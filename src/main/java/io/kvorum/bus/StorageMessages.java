@@ -7,6 +7,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.watch.JournalMessages;
@@ -192,6 +193,9 @@ public sealed interface StorageMessages {
      * nothing while they are made: each message is a part of that work.
      */
     public record GetDigests() implements StorageMessages, AboutNode<long[]> {}
+
+    /** Begin or continue a scan for the digests of some buckets. */
+    public record ScanBuckets(BucketDigests.Request request) implements StorageMessages, AboutNode<BucketDigests> {}
 
     /** See {@link io.kvorum.replication.watch.MemberJournal#answer}. */
     public record AskJournal(JournalMessages.Request request, long generation, long maxBytes)

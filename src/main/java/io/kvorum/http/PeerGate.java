@@ -150,6 +150,11 @@ final class PeerGate {
         }
     }
 
+    /** This node's own, once a call has passed {@link #enter}. */
+    String incarnation() {
+        return lives.get().ownText();
+    }
+
     private boolean isMemberOfAny() {
         return known != null && !known.equals(Topology.NONE);
     }

@@ -9,6 +9,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferCursors;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
@@ -34,26 +35,34 @@ final class TransferRoutes {
         long deadline = gate.enter(exchange, true);
         return JsonBodies.read(exchange, PeerCalls.TRANSFER.route(), config, deadline)
                 .map(TransferCodec::decodeRequest)
-                .compose(asked -> gate.caughtUp(exchange, deadline)
-                        .compose(ready -> next(exchange, asked, deadline))
-                        .map(slice -> page(exchange, asked.request(), slice)));
+                .compose(asked -> gate.caughtUp(exchange, deadline).compose(ready -> next(exchange, asked, deadline)));
     }
 
-    private Answer page(Exchange exchange, TransferRequest request, Slice slice) {
+    private TransferCursors cursors(TransferRequest request) {
+        return new TransferCursors(gate.incarnation(), readGate.stateSince(request.since()));
+    }
+
+    private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice) {
+        if (!cursors.equals(cursors(request))) {
+            throw TransferCursors.outdated();
+        }
         // By the list that it knew before the call the caller would take it for one that knows less.
         gate.tellTopology(exchange);
-        return Answer.lines(TransferCodec.encodePage(slice, readGate.stateSince(request.since())));
+        Slice page = new Slice(slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total());
+        return Answer.lines(TransferCodec.encodePage(page, cursors.state()));
     }
 
-    private Future<Slice> next(Exchange exchange, TransferCodec.Asked asked, long deadline) {
+    private Future<Answer> next(Exchange exchange, TransferCodec.Asked asked, long deadline) {
         if (!readGate.isConfirmed()) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
                     "The node has just started and does not know yet whether it holds all that it should give");
         }
         Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate.placement())::contains : null;
+        TransferCursors cursors = cursors(asked.request());
         long wait = exchange.waitMillis(deadline);
-        return bus.ask(new NextSlice(wanted, 0, false, asked.cursor()), wait)
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        return bus.ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)
+                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)))
+                .map(slice -> page(exchange, asked.request(), cursors, slice));
     }
 }

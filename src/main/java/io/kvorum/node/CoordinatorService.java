@@ -13,6 +13,7 @@ import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
+import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Hints;
@@ -28,6 +29,7 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.Repair;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.transfer.TransferListener;
@@ -113,7 +115,8 @@ public final class CoordinatorService {
         VoterWatch.Host voter = new VoterWatch.Host(settings, placement, members, moves, scheduler, ports.entropy());
         paxos = new Paxos(voter, starting.voter(), replication, voters, view::layout, hints, largeReads);
         coordinator = new Coordinator(settings, replication, view::layout, hints, paxos.proposer(), largeReads);
-        Repair.Host host = new Repair.Host(members, transfer, paxos, coordinator, storage, peers());
+        Repair.Host host = new Repair.Host(
+                members, transfer, paxos, coordinator, storage, peers(), bucketDigests(settings.self()));
         repair = new Repair(settings, replication, host, backoff);
         requests = new RequestService(coordinator, paxos.proposer(), members, storage, replication);
         ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
@@ -130,6 +133,7 @@ public final class CoordinatorService {
                 .addTo(matters);
         matters.on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
                 .on(CoordinatorMessages.PurgeReserved.class, purge -> repair.purge(purge.request()))
+                .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
     }
@@ -162,6 +166,15 @@ public final class CoordinatorService {
                 },
                 () -> transfer.save().compose(saved -> paxos.voters().saveLoss()),
                 () -> paxos.voters().advance());
+    }
+
+    private BucketDigests.Source bucketDigests(String self) {
+        return (node, request) -> node.equals(self)
+                ? storage.bucketDigests(request)
+                : view.topology()
+                        .find(node)
+                        .map(member -> peers().ask(member, PeerCalls.BUCKET_DIGESTS, request))
+                        .orElseGet(() -> Future.failedFuture("Node " + node + " is no member any more"));
     }
 
     private RangeTransfer.Ports transferPorts(Backoff backoff, Listeners listeners) {

@@ -10,7 +10,9 @@ import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Repair;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -148,6 +150,9 @@ final class CoordinatorVerticle extends VerticleBase {
         meters.watchReads(() -> begun.coordinator().waitingReads() + ofFronts(FrontService::waitingReads));
         meters.watchViews(begun.watches()::bytes);
         meters.watchEnded(repair::endedRecords);
+        FunctionCounter.builder("kvorum.antientropy.compared", repair.antiEntropy(), AntiEntropy::comparedRecords)
+                .description("Records that anti-entropy read and compared one by one")
+                .register(registry);
         new StatusService(
                         begun.views(),
                         begun.peers(),

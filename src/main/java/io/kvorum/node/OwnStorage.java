@@ -13,6 +13,7 @@ import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.RecordWalk;
 import io.kvorum.replication.repair.RepairStorage;
@@ -21,6 +22,7 @@ import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.Appended;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.version.Dot;
@@ -193,6 +195,18 @@ final class OwnStorage implements RepairStorage {
     /** See {@link Replicas#digests}. */
     Future<long[]> digests(long deadlineNanos) {
         return bus.ask(new StorageMessages.GetDigests(), remaining(deadlineNanos));
+    }
+
+    /** Fails while this node is receiving some of the keys: the scan would be wasted, since no record of them can be fetched. */
+    Future<BucketDigests> bucketDigests(BucketDigests.Request request) {
+        KeyRanges held = readGate.isConfirmed() ? readGate.held().ranges() : KeyRanges.NONE;
+        if (held != null
+                && request.buckets() != null
+                && !request.buckets().ranges().minus(held).isEmpty()) {
+            return Future.failedFuture(
+                    new KvorumException(FailureCode.UNAVAILABLE, "The node is still receiving these key ranges"));
+        }
+        return ask(new StorageMessages.ScanBuckets(request));
     }
 
     /** Lists this node's keys; fails while it may answer reads of none. */

@@ -40,6 +40,7 @@ record StorageDemand(List<String> keys, long bytes) {
         }
         boolean scans = question instanceof StorageMessages.ListKeys
                 || question instanceof StorageMessages.GetDigests
+                || question instanceof StorageMessages.ScanBuckets
                 || question instanceof StorageMessages.NextEnded
                 || question instanceof StorageMessages.DropExpiredValues;
         // StoreWalks limits the other scans.

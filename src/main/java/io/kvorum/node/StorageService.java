@@ -43,19 +43,21 @@ public final class StorageService {
     private final Clock clock;
     private final StoreWalks walks;
     private final StoreWalks reservedWalks;
+    private final DigestScans digestScans;
     private final OldRecords old;
     private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
     private final MemberJournal journal;
     private final HandlerTable handlers;
 
-    private StorageService(StorageEngine engine, Retention retention, StoragePorts ports) {
+    private StorageService(StorageEngine engine, Retention retention, StoragePorts ports, ScanLimits limits) {
 
         this.engine = engine;
         this.clock = ports.clock();
         this.prefetcher = engine.prefetcher();
-        this.walks = new StoreWalks(engine::walk, false, clock);
-        this.reservedWalks = new StoreWalks(engine::walk, true, clock);
+        this.walks = new StoreWalks(engine::walk, false, limits.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(engine::walk, true, ScanLimits.DEFAULT.pageRecords(), clock);
+        this.digestScans = new DigestScans(engine::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new OldRecords(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
@@ -71,9 +73,19 @@ public final class StorageService {
      */
     public static Future<StorageService> open(
             StoragePorts ports, StorageSettings settings, Retention retention, StorageListener listener) {
+        return open(ports, settings, retention, listener, ScanLimits.DEFAULT);
+    }
+
+    /** The same with other limits. */
+    public static Future<StorageService> open(
+            StoragePorts ports,
+            StorageSettings settings,
+            Retention retention,
+            StorageListener listener,
+            ScanLimits limits) {
         Promise<StorageEngine> opened = Promise.promise();
         StorageEngine.open(ports, settings, listener, opened::complete, opened::fail);
-        return opened.future().map(engine -> new StorageService(engine, retention, ports));
+        return opened.future().map(engine -> new StorageService(engine, retention, ports, limits));
     }
 
     /** Whether recovery had to leave records out. */
@@ -150,8 +162,8 @@ public final class StorageService {
                 .on(
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
-                .on(StorageMessages.GetDigests.class, get -> prefetched(prefetcher::digests)
-                        .map(warm -> engine.digests()))
+                .on(StorageMessages.GetDigests.class, get -> digestScans.advance(prefetcher::digests, engine::digests))
+                .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(
                         StorageMessages.Forget.class,

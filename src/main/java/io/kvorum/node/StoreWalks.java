@@ -11,9 +11,8 @@ import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -21,107 +20,130 @@ import java.util.function.Function;
  * Walks over the store slice by slice, so that the storage loop is never held up for long. Other nodes take over key ranges by
  * them; this one compares its records with theirs, and finds what to remove. Each walk sees every record that was there when it
  * began, but for those that are removed meanwhile. Used on the storage loop.
+ *
+ * <p>A cursor is valid until a later one of its walk is used, so a slice that got lost can be asked for again. It is then read anew,
+ * and has a cursor of its own, because it may end at another key.
  */
 final class StoreWalks {
-    /** Each node that takes over ranges needs one, and this one up to three; walks left idle are forgotten. */
+    /** Each node that takes over ranges needs one, and this one up to three. */
     private static final int MAX_WALKS = 32;
+    /** Of one walk. Requests that timed out may still arrive after the one whose answer counts. */
+    private static final int MAX_CURSORS = 16;
 
-    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** After so long without a question, a walk gives way to a new one that finds no room. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private static final int SLICE_RECORDS = 1_024;
+    private static final long KEEP_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final int SLICE_BYTES = 1 << 20;
 
     private final Function<Selection, Walk> store;
     private final boolean reservedOnly;
+    private final int sliceRecords;
     private final Clock clock;
-    private final Map<Long, OpenWalk> walks = new LinkedHashMap<>();
+    private final List<OpenWalk> walks = new ArrayList<>();
     private long opened;
 
     /**
      * @param store begins a walk
      * @param reservedOnly whether these walks show only keys that have a promise
      */
-    StoreWalks(Function<Selection, Walk> store, boolean reservedOnly, Clock clock) {
+    StoreWalks(Function<Selection, Walk> store, boolean reservedOnly, int sliceRecords, Clock clock) {
         this.store = store;
         this.reservedOnly = reservedOnly;
+        this.sliceRecords = sliceRecords;
         this.clock = clock;
     }
 
+    /** Where a cursor leads, and how many records came before. */
+    private record Position(String cursor, Walk records, long total) {}
+
     private static final class OpenWalk {
         private final long id;
-        private final Walk records;
-        private boolean hasMore;
-        private int page;
-        private long total;
-        private long usedNanos;
+        /** The one that was asked for last, then those that the answers named. */
+        private final List<Position> positions = new ArrayList<>();
 
-        OpenWalk(long id, Walk records) {
+        private long slices;
+        private long usedNanos;
+        private boolean hasEnded;
+
+        OpenWalk(long id) {
             this.id = id;
-            this.records = records;
         }
 
-        String cursor() {
-            return id + "-" + page;
+        String remember(Walk records, long total) {
+            if (positions.size() == MAX_CURSORS) {
+                positions.remove(1);
+            }
+            String cursor = id + "-" + ++slices;
+            positions.add(new Position(cursor, records, total));
+            return cursor;
         }
     }
 
-    /** @throws KvorumException INVALID_REQUEST when the cursor is not that of the walk's last slice */
+    /** @throws KvorumException INVALID_REQUEST when the cursor is not valid any more */
     Future<Slice> next(NextSlice asked) {
         long now = clock.nanoTime();
-        walks.values().removeIf(walk -> now - walk.usedNanos > IDLE_NANOS);
-        OpenWalk walk = asked.cursor() == null ? open(asked) : find(asked.cursor());
-        walk.usedNanos = now;
-        // The cursor is used up now, or a second question with it could take a slice during the prefetch.
-        walk.page++;
-        Promise<Void> prefetched = Promise.promise();
-        walk.records.prefetch(prefetched::complete);
-        return prefetched.future().map(warm -> slice(walk, asked));
-    }
-
-    private Slice slice(OpenWalk walk, NextSlice asked) {
-        List<byte[]> lines = new ArrayList<>();
-        List<RecordDigest> digests = new ArrayList<>();
-        take(walk, lines, asked.digested() ? digests : null);
-        walk.total += lines.size();
-        if (walk.hasMore) {
-            return new Slice(lines, digests, walk.cursor(), walk.total);
+        walks.removeIf(walk -> now - walk.usedNanos > KEEP_NANOS);
+        if (asked.cursor() == null) {
+            Walk records = store.apply(new Selection(asked.wanted(), reservedOnly, asked.deletedBefore()));
+            return next(open(now), new Position(null, records, 0), asked);
         }
-        walks.remove(walk.id);
-        return new Slice(lines, digests, null, walk.total);
-    }
-
-    private OpenWalk open(NextSlice asked) {
-        if (walks.size() == MAX_WALKS) {
-            throw new KvorumException(
-                    FailureCode.OVERLOADED, MAX_WALKS + " walks over the records are under way; try again later");
-        }
-        OpenWalk walk =
-                new OpenWalk(opened++, store.apply(new Selection(asked.wanted(), reservedOnly, asked.deletedBefore())));
-        walks.put(walk.id, walk);
-        return walk;
-    }
-
-    private OpenWalk find(String cursor) {
-        for (OpenWalk walk : walks.values()) {
-            if (walk.cursor().equals(cursor)) {
-                return walk;
+        for (OpenWalk walk : walks) {
+            for (int i = 0; i < walk.positions.size(); i++) {
+                if (walk.positions.get(i).cursor().equals(asked.cursor())) {
+                    walk.positions.subList(0, i).clear();
+                    return next(walk, walk.positions.get(0), asked);
+                }
             }
         }
         throw new KvorumException(
-                FailureCode.INVALID_REQUEST, "The cursor " + cursor + " is not known any more; begin again");
+                FailureCode.INVALID_REQUEST, "The cursor " + asked.cursor() + " is not known any more; begin again");
     }
 
-    /** @param digests null when none are wanted */
-    private void take(OpenWalk walk, List<byte[]> lines, List<RecordDigest> digests) {
+    private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
+        walk.usedNanos = clock.nanoTime();
+        Walk records = from.records().copy();
+        Promise<Void> prefetched = Promise.promise();
+        records.prefetch(prefetched::complete);
+        return prefetched.future().map(warm -> {
+            List<byte[]> lines = new ArrayList<>();
+            List<RecordDigest> digests = new ArrayList<>();
+            walk.hasEnded = !take(records, lines, asked.digested() ? digests : null);
+            // Only transfers ask for a last slice again. They want no digests, and their selections are small.
+            if (walk.hasEnded && asked.digested()) {
+                walks.remove(walk);
+            }
+            long total = from.total() + lines.size();
+            return new Slice(lines, digests, walk.hasEnded ? null : walk.remember(records, total), total);
+        });
+    }
+
+    private OpenWalk open(long now) {
+        if (walks.size() == MAX_WALKS) {
+            walks.remove(walks.stream()
+                    .filter(walk -> walk.hasEnded || now - walk.usedNanos > IDLE_NANOS)
+                    .max(Comparator.comparing((OpenWalk walk) -> walk.hasEnded)
+                            .thenComparingLong(walk -> now - walk.usedNanos))
+                    .orElseThrow(() -> new KvorumException(
+                            FailureCode.OVERLOADED,
+                            MAX_WALKS + " walks over the records are under way; try again later")));
+        }
+        OpenWalk walk = new OpenWalk(opened++);
+        walks.add(walk);
+        return walk;
+    }
+
+    /** Returns whether more follow. The digests are null when none are wanted. */
+    private boolean take(Walk records, List<byte[]> lines, List<RecordDigest> digests) {
         long[] bytes = new long[1];
-        walk.hasMore = walk.records.next(clock.wallMillis(), record -> {
+        return records.next(clock.wallMillis(), record -> {
             byte[] line = record.line();
             lines.add(line);
             bytes[0] += line.length;
             if (digests != null) {
                 digests.add(record.digest());
             }
-            return lines.size() < SLICE_RECORDS && bytes[0] < SLICE_BYTES;
+            return lines.size() < sliceRecords && bytes[0] < SLICE_BYTES;
         });
     }
 }

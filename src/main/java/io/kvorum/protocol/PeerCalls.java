@@ -3,6 +3,7 @@ package io.kvorum.protocol;
 import io.kvorum.bus.CoordinatorMessages.BorrowTurn;
 import io.kvorum.bus.CoordinatorMessages.CastVotes;
 import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
+import io.kvorum.bus.CoordinatorMessages.GetBucketDigests;
 import io.kvorum.bus.CoordinatorMessages.GetHints;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
@@ -29,6 +30,7 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.TransferPage;
@@ -83,6 +85,17 @@ public final class PeerCalls {
                     (nothing, rules, deadline) -> new GetDigests(),
                     DigestsCodec.TYPE,
                     DigestsCodec::encode));
+
+    /** The same for parts of sections. Builds before 0.4.0 answer that there is no such route. */
+    public static final PeerCall<BucketDigests.Request, BucketDigests> BUCKET_DIGESTS = new PeerCall<>(
+            Route.post("/internal/bucket-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
+            BucketDigestsCodec::encodeRequest,
+            (request, body) -> BucketDigestsCodec.decodeAnswer(body),
+            ByPart.of(
+                    GetBucketDigests.class,
+                    (body, rules, deadline) -> new GetBucketDigests(BucketDigestsCodec.decodeRequest(body)),
+                    DigestsCodec.TYPE,
+                    BucketDigestsCodec::encodeAnswer));
 
     /** Which tombstones may be removed, as far as the other knows. */
     public static final PeerCall<PurgeRequest, List<Boolean>> PURGEABLE = purge(
@@ -234,6 +247,7 @@ public final class PeerCalls {
             REPLICATE,
             FETCH,
             DIGESTS,
+            BUCKET_DIGESTS,
             PURGEABLE,
             PURGE,
             PURGE_RESERVED,

@@ -6,6 +6,7 @@
  *   <li>{@link io.kvorum.protocol.ReplicateCodec}: {@code /internal/replicate}, records to keep
  *   <li>{@link io.kvorum.protocol.FetchCodec}: {@code /internal/fetch}, what the other has of some keys
  *   <li>{@link io.kvorum.protocol.DigestsCodec}: {@code /internal/digests}, what tells its records from those of another
+ *   <li>{@code BucketDigestsCodec}: {@code /internal/bucket-digests}, the same for parts of sections
  *   <li>{@link io.kvorum.protocol.PurgeCodec}: {@code /internal/purge}, old tombstones to remove
  *   <li>{@link io.kvorum.protocol.ForwardCodec}: {@code /internal/coordinate}, a write for a replica to coordinate
  *   <li>{@link io.kvorum.protocol.TransferCodec}: {@code /internal/transfer}, key ranges that change hands

@@ -1,12 +1,13 @@
 package io.kvorum.replication;
 
 /**
- * With how many requests under way a coordinator defers the calls that no quorum needs, see {@link DeferredCalls}. No user sets these;
- * the simulation lowers them, because it has few clients.
+ * From what load on a coordinator saves calls, see {@link DeferredCalls}. No user sets these; the simulation lowers them, because it
+ * has few clients and keys.
  *
  * @param writes from so many on, the copies beyond W are deferred
  * @param reads from so many on, the fetches that only serve read repair are deferred
+ * @param sections with records in so many sections of the ring, anti-entropy splits those that differ before it fetches records
  */
-public record BusyThresholds(int writes, int reads) {
-    public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4);
+public record BusyThresholds(int writes, int reads, int sections) {
+    public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4, 512);
 }

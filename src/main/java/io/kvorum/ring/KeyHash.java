@@ -23,7 +23,7 @@ public final class KeyHash {
     }
 
     /** The position of a key, given as UTF-8. Callable from any thread. */
-    static long hash(byte[] bytes, int from, int length) {
+    public static long hash(byte[] bytes, int from, int length) {
         long wide = XXH3.hashBytesToLong(bytes, from, length);
         return (wide ^ wide >>> 32) & (POSITIONS - 1);
     }

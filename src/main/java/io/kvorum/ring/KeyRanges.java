@@ -45,7 +45,7 @@ public final class KeyRanges {
     private static KeyRanges where(long[] starts, LongPredicate isIn) {
         LongStream.Builder borders = LongStream.builder();
         boolean inside = false;
-        for (long at : Arrays.stream(starts).sorted().distinct().toArray()) {
+        for (long at : Arrays.stream(starts).sorted().toArray()) {
             if (isIn.test(at) != inside) {
                 borders.add(at);
                 inside = !inside;
@@ -72,6 +72,26 @@ public final class KeyRanges {
         return borders.length == 0;
     }
 
+    /** The number of ranges. No two of them touch. */
+    public int count() {
+        return borders.length / 2;
+    }
+
+    /** The first position of a range. */
+    public long start(int range) {
+        return borders[2 * range];
+    }
+
+    /** The position just after a range. */
+    public long end(int range) {
+        return borders[2 * range + 1];
+    }
+
+    /** The range that has this position, or else the next one; {@link #count} when none follows. */
+    public int rangeFrom(long position) {
+        return bordersUpTo(position) / 2;
+    }
+
     /** Of all positions, 0 to 1. */
     public double share() {
         long positions = 0;
@@ -92,9 +112,12 @@ public final class KeyRanges {
 
     /** Whether it has the keys at this position, see {@link KeyHash}. */
     public boolean contains(long position) {
+        return bordersUpTo(position) % 2 == 1;
+    }
+
+    private int bordersUpTo(long position) {
         int found = Arrays.binarySearch(borders, position);
-        int passed = found >= 0 ? found + 1 : -found - 1;
-        return passed % 2 == 1;
+        return found >= 0 ? found + 1 : -found - 1;
     }
 
     /**
@@ -137,5 +160,30 @@ public final class KeyRanges {
             text.add(borders[i] + "-" + borders[i + 1]);
         }
         return text.toString();
+    }
+
+    /** Collects ranges in rising order, and joins those that touch. */
+    public static final class Builder {
+        private long[] borders = new long[2];
+        private int size;
+
+        /** Adds the positions from the start to just before the end. */
+        public Builder add(long start, long end) {
+            long last = size == 0 ? 0 : borders[size - 1];
+            if (start < last || end <= start) {
+                throw new IllegalArgumentException("ranges must rise, found " + start + "-" + end + " after " + last);
+            }
+            if (size == 0 || start > last) {
+                borders = size < borders.length ? borders : Arrays.copyOf(borders, 2 * size);
+                borders[size] = start;
+                size += 2;
+            }
+            borders[size - 1] = end;
+            return this;
+        }
+
+        public KeyRanges build() {
+            return new KeyRanges(Arrays.copyOf(borders, size));
+        }
     }
 }

@@ -10,7 +10,8 @@ public final class Sections {
     /** Number of sections; they are 0 to one less. Part of what nodes say to each other. */
     public static final int COUNT = 1 << 14;
 
-    private static final long WIDTH = KeyHash.POSITIONS / COUNT;
+    /** Positions in a section. */
+    public static final long WIDTH = KeyHash.POSITIONS / COUNT;
 
     private Sections() {}
 
@@ -24,7 +25,15 @@ public final class Sections {
         return at(KeyHash.hash(bytes, from, length));
     }
 
-    private static int at(long position) {
+    /** The keys of these sections. */
+    public static KeyRanges ranges(BitSet sections) {
+        KeyRanges.Builder ranges = new KeyRanges.Builder();
+        sections.stream().forEach(section -> ranges.add(section * WIDTH, (section + 1) * WIDTH));
+        return ranges.build();
+    }
+
+    /** The section of a position on the ring. */
+    public static int at(long position) {
         return (int) (position / WIDTH);
     }
 

@@ -89,31 +89,6 @@ final class MemberMutants {
                             ": ports.merge().apply(page.records()).map(page))",
                             ": Future.succeededFuture(page))")
                     .caughtBySeed(48, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
-            Mutant.of("transfer-page-skipped", "The cursor of a transfer leads past a page.")
-                    .in("node/StoreWalks.java", "        take(walk, lines, asked.digested() ? digests : null);", """
-                            if (asked.cursor() != null) {
-                                take(walk, new ArrayList<>(), null);
-                            }
-                            take(walk, lines, null);
-                            """)
-                    .caughtByTest("node.StoreWalksTest", "simulated nodes hold less than one page"),
-            Mutant.of("range-asked-for-by-an-old-list", "A page of a source that goes by another member list counts.")
-                    .in("peer/Peers.java", ".compose(response -> tellsOf(asOf, response)", ".compose(response -> true")
-                    .caughtByTest(
-                            "peer.PeersTest",
-                            "a disk must be replaced after a change of members, and its owner be slow to learn of that; the"
-                                    + " first seed that broke a promise so was 8021905"),
-            Mutant.of(
-                            "lack-of-a-source-ignored",
-                            "A source that lost its data, or still receives them, counts as one that gave all.")
-                    .in(
-                            "replication/transfer/TransferRun.java",
-                            "} else if (page.state() == TransferPage.State.RECEIVING) {",
-                            "} else if (false) {")
-                    .caughtByTest(
-                            "replication.transfer.RangeTransferTest",
-                            "three nodes must meet, one new, one with a new disk, one away; the first seed that broke a"
-                                    + " promise so was 8003051"),
             Mutant.of("transfer-content-with-one-source", "One source is enough to hold a range.")
                     .in(TRANSFER, "Math.max(1, sources.size() - mayMiss)", "1")
                     .caughtByTest(

@@ -54,10 +54,13 @@ class MutantDocumentsTest {
         requireTable(
                 FOLDER.resolve("README.md"),
                 Mutants.ALL.stream()
-                        .filter(mutant -> !WatchMutants.ALL.contains(mutant) && !MoveMutants.ALL.contains(mutant))
+                        .filter(mutant -> !WatchMutants.ALL.contains(mutant)
+                                && !MoveMutants.ALL.contains(mutant)
+                                && !RepairMutants.ALL.contains(mutant))
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
+        requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);
     }
 
     private static void requireTable(Path document, List<Mutant> mutants) throws IOException {

@@ -11,6 +11,7 @@ final class Mutants {
                     VersionMutants.ALL,
                     QuorumMutants.ALL,
                     MemberMutants.ALL,
+                    RepairMutants.ALL,
                     TuningMutants.ALL,
                     RoundMutants.ALL,
                     AddMutants.ALL,

@@ -129,7 +129,8 @@ class NodeThreadsTest {
             ReplicationPorts ports =
                     new ReplicationPorts(new ManualReplicas(), time.clock(), time.scheduler(), new RecordedEvents());
             RecordWalk nothing = (wanted, cursor) -> Future.succeededFuture(new RecordWalk.Page(List.of(), null));
-            antiEntropy = new AntiEntropy(settings, ports, nothing, membership::ring);
+            antiEntropy = new AntiEntropy(
+                    settings, ports, nothing, (node, request) -> Future.failedFuture("not asked"), membership::ring);
             membership.addListener(antiEntropy);
             redelivery = new Redelivery(
                     settings, ports, node -> true, new Backoff(100, 1_000, () -> 0), antiEntropy::missed);

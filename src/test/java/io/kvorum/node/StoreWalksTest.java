@@ -7,71 +7,24 @@ import io.kvorum.bus.StorageMessages.NextSlice;
 import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.storage.table.StoredRecord;
-import io.kvorum.storage.table.Walk;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Versions;
-import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Record;
-import io.kvorum.version.RecordDigest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class StoreWalksTest {
     private final ManualClock clock = new ManualClock();
-    private final Map<String, Record> store = new TreeMap<>();
-    private int encoded;
-    private final StoreWalks walks = new StoreWalks(
-            selection -> Walk.over(store.values().stream().map(this::held).iterator(), selection), false, clock);
-
-    private StoredRecord held(Record record) {
-        return new StoredRecord() {
-            @Override
-            public String key() {
-                return record.key();
-            }
-
-            @Override
-            public byte[] line() {
-                encoded++;
-                return record.line();
-            }
-
-            @Override
-            public int length() {
-                return record.line().length;
-            }
-
-            @Override
-            public boolean hasValueAt(long millis) {
-                return !record.versioned().values().isEmpty();
-            }
-
-            @Override
-            public HybridTimestamp timestamp() {
-                return record.versioned().maxTimestamp();
-            }
-
-            @Override
-            public RecordDigest digest() {
-                return new RecordDigest(0, record.hashCode());
-            }
-
-            @Override
-            public Record record() {
-                return record;
-            }
-        };
-    }
+    private final MemoryStore store = new MemoryStore(1, new MemorySettings(1 << 28, 0, 0));
+    private final StoreWalks walks = new StoreWalks(store::walk, false, ScanLimits.DEFAULT.pageRecords(), clock);
 
     private void hold(int keys, int bytes) {
         for (int i = 0; i < keys; i++) {
             String key = "k%05d".formatted(i);
-            store.put(key, Versions.first(key, "a", 1, "x".repeat(bytes)));
+            store.put(Versions.first(key, "a", 1, "x".repeat(bytes)));
         }
     }
 
@@ -96,21 +49,15 @@ class StoreWalksTest {
     }
 
     private List<byte[]> stored() {
-        return store.values().stream().map(Record::line).toList();
+        List<byte[]> lines = new ArrayList<>();
+        store.records().forEachRemaining(record -> lines.add(record.line()));
+        return lines;
     }
 
     private static void assertRefused(FailureCode code, Runnable call) {
         assertThatThrownBy(call::run)
                 .isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
                         .isEqualTo(code));
-    }
-
-    @Test
-    void only_records_that_are_wanted_are_unpacked() {
-        hold(10_000, 20);
-        List<Slice> slices = walk(key -> key.equals("k00007"));
-        assertThat(lines(slices)).containsExactly(store.get("k00007").line());
-        assertThat(encoded).isEqualTo(1);
     }
 
     @Test
@@ -133,11 +80,11 @@ class StoreWalksTest {
     @Test
     void only_what_is_wanted_comes_and_a_slice_without_any_is_not_the_end() {
         hold(10_000, 20);
-        List<Slice> slices = walk(key -> key.compareTo("k09990") >= 0);
+        List<Slice> slices = walk(key -> key.equals("k09990"));
         assertThat(slices).hasSizeGreaterThan(1);
-        assertThat(slices.get(0).lines()).isEmpty();
-        assertThat(lines(slices)).hasSize(10);
-        assertThat(slices.get(slices.size() - 1).total()).isEqualTo(10);
+        assertThat(slices).anyMatch(slice -> slice.lines().isEmpty() && slice.cursor() != null);
+        assertThat(lines(slices)).containsExactly(store.get("k09990").line());
+        assertThat(slices.get(slices.size() - 1).total()).isOne();
     }
 
     @Test
@@ -158,13 +105,60 @@ class StoreWalksTest {
         assertThat(others).isEqualTo(3_000);
     }
 
-    /** A slice that was asked for twice would be missed by whoever gets the second answer. */
     @Test
-    void cursor_is_good_once() {
+    void lost_slices_are_read_anew_the_last_one_too() {
         hold(3_000, 20);
+        Slice first = next(key -> true, null);
+        next(null, first.cursor());
+        hold(3_000, 1_500);
+        clock.advanceMillis(3_600_000);
+
+        List<Slice> rest = new ArrayList<>();
+        for (String cursor = first.cursor();
+                cursor != null;
+                cursor = rest.get(rest.size() - 1).cursor()) {
+            next(null, cursor);
+            rest.add(next(null, cursor));
+        }
+
+        assertThat(lines(rest))
+                .containsExactlyElementsOf(stored().subList(first.lines().size(), 3_000));
+        assertThat(rest.get(rest.size() - 1).total()).isEqualTo(3_000);
+        assertRefused(FailureCode.INVALID_REQUEST, () -> next(null, first.cursor()));
+    }
+
+    @Test
+    void late_duplicate_that_ends_at_another_key_does_not_move_the_walk() {
+        hold(3_000, 20);
+        String first = next(key -> true, null).cursor();
+        Slice second = next(null, first);
+        hold(3_000, 1_500);
+        assertThat(next(null, first).total()).isLessThan(second.total());
+
+        assertThat(next(null, second.cursor()).lines().get(0)).isEqualTo(stored().get((int) second.total()));
+    }
+
+    /** Among so many keys, slices end in the middle of a part of the table. */
+    @Test
+    void records_purged_during_a_pause_do_not_come() {
+        hold(30_000, 1);
         String cursor = next(key -> true, null).cursor();
-        assertThat(next(null, cursor).cursor()).isNotEqualTo(cursor);
-        assertRefused(FailureCode.INVALID_REQUEST, () -> next(null, cursor));
+        next(null, cursor);
+        store.records().forEachRemaining(record -> store.remove(record.key(), record.digest()));
+
+        assertThat(next(null, cursor).lines()).isEmpty();
+    }
+
+    @Test
+    void finished_walks_make_room_before_a_paused_one_does() {
+        hold(2_000, 20);
+        String cursor = next(key -> true, null).cursor();
+        clock.advanceMillis(600_000);
+        for (int i = 0; i < 40; i++) {
+            walk(key -> false);
+        }
+
+        assertThat(next(null, cursor).total()).isEqualTo(2_000);
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,6 +74,7 @@ final class SimCluster implements SimWire.WireSpy {
 
     private final Map<String, Long> calls = new HashMap<>();
     private long lastLossNanos = -1;
+    private final Set<String> pagesAskedFor = new HashSet<>();
     private boolean isCalm;
     private Tuning tuning = Tuning.NONE;
     /** Null when nobody reads it. */
@@ -127,6 +129,17 @@ final class SimCluster implements SimWire.WireSpy {
 
     SimSettings settings() {
         return settings;
+    }
+
+    private void countScans(Wire.Call call) {
+        if (call.path().equals("/internal/bucket-digests")) {
+            coverage.count("sections split");
+        } else if (call.path().equals("/internal/transfer")) {
+            String cursor = call.body().toJsonObject().getString("cursor");
+            if (cursor != null && !pagesAskedFor.add(cursor)) {
+                coverage.count("transfer page repeated");
+            }
+        }
     }
 
     Tuning tuning() {
@@ -407,6 +420,7 @@ final class SimCluster implements SimWire.WireSpy {
         time.trace(call.path(), to.hashCode() * 31L + size);
         calls.merge(call.path(), 1L, Long::sum);
         bounds.arrived(to, call);
+        countScans(call);
         later.requireNone(node(to), call.body());
         if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());

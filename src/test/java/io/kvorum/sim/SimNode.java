@@ -180,6 +180,7 @@ final class SimNode {
                         storageSettings(salvageNext).with(engine),
                         new SimTables(disk, random),
                         storeThread,
+                        tuning.scans(),
                         cluster.settings().snapshotMillis())
                 .onComplete(up -> started(), failure -> startFailed(life, failure));
     }

@@ -20,6 +20,7 @@ import io.kvorum.node.Discovery;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.node.NodeTimers;
 import io.kvorum.node.NodeView;
+import io.kvorum.node.ScanLimits;
 import io.kvorum.node.StartingFiles;
 import io.kvorum.node.StateDirectory;
 import io.kvorum.node.StorageQueue;
@@ -120,13 +121,14 @@ final class SimProcess {
      *
      * @param thread null for a store in memory, which runs on the loop
      */
-    Future<Void> start(StorageSettings settings, Tables tables, SimStoreThread thread, long snapshotMillis) {
+    Future<Void> start(
+            StorageSettings settings, Tables tables, SimStoreThread thread, ScanLimits scans, long snapshotMillis) {
         storeThread = thread == null ? Runnable::run : thread;
         StoragePorts storagePorts = thread == null
                 ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop)
                 : new StoragePorts(
                         disk, thread.disk(), ports.clock(), thread, ports.entropy(), tables, thread.readers());
-        return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener)
+        return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener, scans)
                 .compose(opened -> {
                     storage = opened;
                     StorageQueue queue = opened.queue(

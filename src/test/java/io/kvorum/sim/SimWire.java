@@ -1,6 +1,9 @@
 package io.kvorum.sim;
 
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Wire;
+import io.kvorum.protocol.PeerCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -11,6 +14,8 @@ import java.util.function.Function;
 
 /** How one simulated process calls the other nodes. */
 final class SimWire implements Wire {
+    private static final int PAGES_PER_CUT = 4;
+
     private final String from;
     private final SimBuild build;
     private final SimLoop loop;
@@ -18,6 +23,7 @@ final class SimWire implements Wire {
     private final SimNetwork network;
     private final Function<String, SimNode> nodeAt;
     private final WireSpy spy;
+    private int laterPages;
 
     /** Sees every call that arrives and every reply that is sent. */
     interface WireSpy {
@@ -66,6 +72,14 @@ final class SimWire implements Wire {
                 back(to, () -> answer.tryFail(new ConnectException("Connection refused")));
                 return;
             }
+            if (node.build() == SimBuild.RELEASED
+                    && call.path().equals(PeerCalls.BUCKET_DIGESTS.route().path())) {
+                back(
+                        to,
+                        () -> answer.tryFail(
+                                new KvorumException(FailureCode.NO_SUCH_ROUTE, "There is no " + call.path())));
+                return;
+            }
             boolean silent = build == SimBuild.RELEASED || node.build() == SimBuild.RELEASED;
             Call heard = silent ? ReleasedSpeech.of(call) : call;
             spy.arrived(to, heard);
@@ -74,11 +88,22 @@ final class SimWire implements Wire {
                     reply -> {
                         Reply told = silent ? ReleasedSpeech.of(reply) : reply;
                         spy.replied(to, heard, told);
-                        back(to, () -> answer.tryComplete(told));
+                        back(
+                                to,
+                                cuts(call)
+                                        ? () -> answer.tryFail(new IOException("Connection was closed"))
+                                        : () -> answer.tryComplete(told));
                     },
                     () -> back(to, () -> answer.tryFail(new IOException("Connection reset by peer"))));
         });
         return answer.future();
+    }
+
+    /** Transfers are too short to meet the faults of a run often. Only those of {@link Tuning#asIfLarge} have a second page. */
+    private boolean cuts(Call call) {
+        return call.path().equals(PeerCalls.TRANSFER.route().path())
+                && call.body().toJsonObject().containsKey("cursor")
+                && ++laterPages % PAGES_PER_CUT == 0;
     }
 
     private void back(String to, Runnable arrival) {

@@ -33,7 +33,9 @@ class SimulationTest {
         "full memory judged",
         "read stalled",
         "records off the heap",
-        "store stalled"
+        "sections split",
+        "store stalled",
+        "transfer page repeated"
     };
 
     /** Paths that a run must have taken to be worth anything. */

@@ -1,5 +1,6 @@
 package io.kvorum.sim;
 
+import io.kvorum.node.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
@@ -13,11 +14,13 @@ import java.util.Random;
  * @param memory of each node until the faults end
  * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts
  */
-record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent) {
+record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent, ScanLimits scans) {
     static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
 
     /** An idle node with one loop and ample memory. */
-    static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY, 0);
+    static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
+
+    static final int PAGE_RECORDS = 4;
 
     /** Values must outweigh their clocks, which may grow in a full memory too. */
     private static final String PADDING = ".".repeat(400);
@@ -31,7 +34,8 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int di
     static Tuning draw(long seed) {
         Random random = new Random(~seed * Upgrade.SPREAD);
         BusyThresholds busy = random.nextBoolean()
-                ? new BusyThresholds(random.nextInt(4) == 0 ? 2 : 1, 1 + random.nextInt(2))
+                ? new BusyThresholds(
+                        random.nextInt(4) == 0 ? 2 : 1, 1 + random.nextInt(2), BusyThresholds.DEFAULT.sections())
                 : BusyThresholds.DEFAULT;
         int frontLoops = random.nextBoolean() ? 2 + random.nextInt(2) : 0;
         MemorySettings memory =
@@ -48,7 +52,19 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int di
                     case 1 -> 60;
                     default -> 0;
                 };
-        return new Tuning(busy, frontLoops, memory, memory.equals(AMPLE_MEMORY) ? diskPercent : 0);
+        Tuning tuning =
+                new Tuning(busy, frontLoops, memory, memory.equals(AMPLE_MEMORY) ? diskPercent : 0, ScanLimits.DEFAULT);
+        return seed % 7 >= 5 ? tuning.asIfLarge() : tuning;
+    }
+
+    /** Transfers take many pages, and anti-entropy splits sections, however few keys there are. */
+    Tuning asIfLarge() {
+        return new Tuning(
+                new BusyThresholds(busy.writes(), busy.reads(), 0),
+                frontLoops,
+                memory,
+                diskPercent,
+                new ScanLimits(PAGE_RECORDS, 1));
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {
@@ -57,7 +73,7 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int di
 
     /** For a run whose judges need most writes of new keys to succeed. */
     Tuning withAmpleMemory() {
-        return new Tuning(busy, frontLoops, AMPLE_MEMORY, diskPercent);
+        return new Tuning(busy, frontLoops, AMPLE_MEMORY, diskPercent, scans);
     }
 
     /** The engine of a node's next start. Takes nothing from the random source in a cluster without the disk engine. */

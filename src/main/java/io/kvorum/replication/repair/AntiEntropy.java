@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  * <p>Used on the coordinator's loop, but for {@link #isDue}.
  *
  * @see <a href="https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf">Dynamo, 4.7</a>, where trees of
- *     hashes tell what differs; here they have one level, the {@link io.kvorum.ring.Sections}
+ *     hashes tell what differs; here only one level is kept, the {@link io.kvorum.ring.Sections}
  */
 public final class AntiEntropy implements TopologyListener {
     /** Long enough for what was kept to be delivered first, which is cheaper. */
@@ -37,6 +38,8 @@ public final class AntiEntropy implements TopologyListener {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final RecordWalk walk;
+    private final BucketDigests.Source buckets;
+    private final AtomicLong compared = new AtomicLong();
     private final Supplier<Ring> ring;
     /** Nodes to compare with, and how often each has become due since the last comparison began that came to its end. */
     private final Map<String, Integer> due = new ConcurrentSkipListMap<>();
@@ -54,10 +57,16 @@ public final class AntiEntropy implements TopologyListener {
      * @param walk leads over this node's records
      * @param ring the ring of the topology in force
      */
-    public AntiEntropy(ReplicationSettings settings, ReplicationPorts ports, RecordWalk walk, Supplier<Ring> ring) {
+    public AntiEntropy(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            RecordWalk walk,
+            BucketDigests.Source buckets,
+            Supplier<Ring> ring) {
         this.settings = settings;
         this.ports = ports;
         this.walk = walk;
+        this.buckets = buckets;
         this.ring = ring;
     }
 
@@ -114,6 +123,11 @@ public final class AntiEntropy implements TopologyListener {
         return due.containsKey(node) || (received && !node.equals(settings.self()));
     }
 
+    /** Records that finished comparisons have read and compared one by one. Callable from any thread. */
+    public long comparedRecords() {
+        return compared.get();
+    }
+
     private void checkLater() {
         check = ports.scheduler().after(CHECK_MILLIS, this::check);
     }
@@ -133,8 +147,9 @@ public final class AntiEntropy implements TopologyListener {
             checkLater();
             return;
         }
-        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, this::missed);
+        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, buckets, this::missed);
         comparison.start().onComplete(ended -> {
+            compared.addAndGet(comparison.compared());
             comparison = null;
             // What was missed meanwhile may lie behind the walk.
             ended.result().forEach(node -> due.remove(node, now.get(node)));

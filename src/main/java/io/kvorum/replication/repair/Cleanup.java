@@ -9,10 +9,10 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.PreferenceList;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Ring;
-import io.kvorum.ring.SectionKeys;
-import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -125,8 +125,7 @@ public final class Cleanup implements TopologyListener {
 
         @Override
         public Predicate<String> wanted() {
-            String self = settings.self();
-            return new SectionKeys(Sections.notShared(by, by.placement().n(), self, self), this::wants);
+            return new RangeKeys(KeyRanges.ALL.minus(by.rangesOf(settings.self())), this::wants);
         }
 
         @Override

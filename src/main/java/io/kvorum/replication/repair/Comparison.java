@@ -8,14 +8,16 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.PreferenceList;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Ring;
-import io.kvorum.ring.SectionKeys;
 import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
@@ -27,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One walk over the records that this node shares with some others, as far as they may differ ({@link DifferingSections}): what
- * does is repaired on all replicas.
+ * One walk over the records that this node shares with some others, as far as they may differ ({@link DifferingSections},
+ * {@link DifferingBuckets}): what does is repaired on all replicas.
  */
 final class Comparison implements PacedWalk.Visitor {
     /** Between the searches for sections that differ. */
@@ -42,19 +44,23 @@ final class Comparison implements PacedWalk.Visitor {
 
     private final Ring ring;
     private final boolean isMember;
+    /** All for a node that has left: it is no replica any more, but may be the only one that took a write before it knew. */
+    private final KeyRanges ownRanges;
+
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Consumer<String> whenMissed;
     private final ReadRepair repair;
     private final Promise<Set<String>> end = Promise.promise();
     /** Where the records of each of the others may differ; not changed once it is walked. */
-    private final Map<String, BitSet> differing = new TreeMap<>();
+    private final Map<String, KeyRanges> differing = new TreeMap<>();
 
     /** Others that have not told yet where their records may differ. */
     private final Iterator<String> left;
 
     private final PacedWalk walk;
-    private DifferingSections search;
+    private final BucketDigests.Source buckets;
+    private Runnable stopSearch = () -> {};
     private Scheduler.Cancellable rest = () -> {};
     private boolean stopped;
     private long repaired;
@@ -69,14 +75,17 @@ final class Comparison implements PacedWalk.Visitor {
             ReplicationSettings settings,
             ReplicationPorts ports,
             RecordWalk records,
+            BucketDigests.Source buckets,
             Consumer<String> whenMissed) {
         this.others = new TreeSet<>(others);
         this.left = List.copyOf(others).iterator();
         this.ring = ring;
         this.isMember = ring.nodes().contains(settings.self());
+        this.ownRanges = isMember ? ring.rangesOf(settings.self()) : KeyRanges.ALL;
         this.settings = settings;
         this.ports = ports;
         this.walk = new PacedWalk(ports, records, this);
+        this.buckets = buckets;
         this.whenMissed = whenMissed;
         this.repair = new ReadRepair(settings, ports);
     }
@@ -95,8 +104,10 @@ final class Comparison implements PacedWalk.Visitor {
             return;
         }
         String other = left.next();
-        search = new DifferingSections(other, ring, settings, ports);
+        DifferingSections search = new DifferingSections(other, ring, settings, ports);
+        stopSearch = search::stop;
         search.find()
+                .compose(sections -> narrow(other, shared(other, sections)))
                 .onSuccess(found -> differing.put(other, found))
                 .onFailure(failure -> others.remove(other))
                 .onComplete(found -> {
@@ -106,34 +117,53 @@ final class Comparison implements PacedWalk.Visitor {
                 });
     }
 
+    private KeyRanges shared(String other, BitSet sections) {
+        return Sections.ranges(sections).within(ring.rangesOf(other)).within(ownRanges);
+    }
+
+    private Future<KeyRanges> narrow(String other, KeyRanges ranges) {
+        if (ranges.isEmpty()) {
+            return Future.succeededFuture(ranges);
+        }
+        DifferingBuckets search = new DifferingBuckets(settings.self(), other, buckets, ports.scheduler());
+        stopSearch = search::stop;
+        return ports.replicas()
+                .digests(settings.self(), ports.nanosIn(settings.peerTimeoutMillis()))
+                .compose(own -> stopped || isSmall(own) ? Future.succeededFuture(ranges) : search.narrow(ranges));
+    }
+
+    /** Digests that are still being computed are those of a large store. */
+    private boolean isSmall(long[] digestsOrNull) {
+        return digestsOrNull != null
+                && Arrays.stream(digestsOrNull).filter(digest -> digest != 0).count()
+                        < settings.busy().sections();
+    }
+
+    /** How many records have been compared one by one. */
+    long compared() {
+        return walk.visited();
+    }
+
     /** Leaves it at what has been compared; {@link #start} yields nothing any more. */
     void stop() {
         stopped = true;
-        if (search != null) {
-            search.stop();
-        }
+        stopSearch.run();
         rest.cancel();
         walk.stop();
     }
 
-    /** A node that has left is no replica any more, but it may be the only one that took a write before it knew. */
     @Override
     public boolean wants(String key) {
-        PreferenceList replicas = ring.replicas(key);
-        return (!isMember || replicas.contains(settings.self()))
-                && replicas.nodes().stream().anyMatch(node -> mayDiffer(node, Sections.of(key)));
+        return ring.replicas(key).nodes().stream().anyMatch(node -> mayDiffer(node, key));
     }
 
     @Override
     public Predicate<String> wanted() {
-        BitSet sections = new BitSet(Sections.COUNT);
-        differing.values().forEach(sections::or);
-        return new SectionKeys(sections, this::wants);
+        return new RangeKeys(differing.values().stream().reduce(KeyRanges::plus).orElse(KeyRanges.NONE), this::wants);
     }
 
-    private boolean mayDiffer(String node, int section) {
-        BitSet sections = differing.get(node);
-        return sections != null && sections.get(section);
+    private boolean mayDiffer(String node, String key) {
+        return differing.getOrDefault(node, KeyRanges.NONE).contains(key);
     }
 
     /** Whether nobody is left of whom any record may differ. */
@@ -178,11 +208,10 @@ final class Comparison implements PacedWalk.Visitor {
     private Future<Void> visit(Replicas.Held own, PacedWalk.Part part) {
         String key = own.record().key();
         PreferenceList replicas = ring.replicas(key);
-        int section = Sections.of(key);
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         List<Future<Record>> answers = new ArrayList<>(replicas.size());
         for (String node : replicas.nodes()) {
-            if (others.contains(node) && mayDiffer(node, section)) {
+            if (others.contains(node) && mayDiffer(node, key)) {
                 answers.add(ports.replicas()
                         .fetch(node, key, own, until)
                         .onSuccess(record -> {

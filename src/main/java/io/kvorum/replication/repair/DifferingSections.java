@@ -19,7 +19,7 @@ final class DifferingSections {
 
     private static final long BETWEEN_ROUNDS_MILLIS = 500;
     /** Each call has a node do a part of the work on its digests, for some milliseconds; then it serves its clients. */
-    private static final long COUNTING_MILLIS = 20;
+    static final long COUNTING_MILLIS = 5;
 
     private final String other;
     private final ReplicationSettings settings;
@@ -64,7 +64,10 @@ final class DifferingSections {
 
     private void compare(long[] own, long[] others) {
         if (own == null || others == null) {
-            askAfter(COUNTING_MILLIS);
+            // A node that is ready would send all its digests again with each call.
+            after(
+                    COUNTING_MILLIS,
+                    own == null && others == null ? this::ask : () -> await(own == null ? settings.self() : other));
             return;
         }
         for (int section = differing.nextSetBit(0); section >= 0; section = differing.nextSetBit(section + 1)) {
@@ -73,12 +76,20 @@ final class DifferingSections {
             }
         }
         rounds++;
-        askAfter(BETWEEN_ROUNDS_MILLIS);
+        after(BETWEEN_ROUNDS_MILLIS, this::ask);
     }
 
-    private void askAfter(long millis) {
+    private void await(String node) {
+        ports.replicas()
+                .digests(node, ports.nanosIn(settings.peerTimeoutMillis()))
+                .onComplete(
+                        digests -> after(COUNTING_MILLIS, digests == null ? () -> await(node) : this::ask),
+                        found::fail);
+    }
+
+    private void after(long millis, Runnable task) {
         if (!stopped) {
-            rest = ports.scheduler().after(millis, this::ask);
+            rest = ports.scheduler().after(millis, task);
         }
     }
 }

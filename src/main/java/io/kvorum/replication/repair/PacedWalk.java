@@ -50,7 +50,7 @@ final class PacedWalk {
         /** Whether the key's record is to be visited; asked on another thread. */
         boolean wants(String key);
 
-        /** The same as a filter, which may name the sections of the ring that hold those keys. */
+        /** The same as a filter, which may name the ranges of the ring that hold those keys. */
         default Predicate<String> wanted() {
             return this::wants;
         }

@@ -43,7 +43,8 @@ public final class Repair implements Subsystem {
             Paxos paxos,
             Coordinator coordinator,
             RepairStorage storage,
-            Nodes peers) {}
+            Nodes peers,
+            BucketDigests.Source buckets) {}
 
     /** @param backoff how long to wait before a hint is sent again */
     public Repair(ReplicationSettings settings, ReplicationPorts ports, Host host, Backoff backoff) {
@@ -52,7 +53,7 @@ public final class Repair implements Subsystem {
         Membership membership = host.members().membership();
         TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
                 node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
-        antiEntropy = new AntiEntropy(settings, ports, storage::walk, membership::ring);
+        antiEntropy = new AntiEntropy(settings, ports, storage::walk, host.buckets(), membership::ring);
         redelivery = new Redelivery(
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
         openPromises = new OpenPromises(ports.scheduler(), host.paxos().proposer()::rewrite);

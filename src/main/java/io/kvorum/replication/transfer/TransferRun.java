@@ -1,6 +1,8 @@
 package io.kvorum.replication.transfer;
 
 import io.kvorum.cluster.Member;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * One pull of key ranges from all sources side by side. Each source has one page under way, and is asked for the next
- * when that one is on this node's disk; one that fails begins again after a backoff.
+ * when that one is on this node's disk; a page that fails is asked for again after a backoff. The pull from a source begins anew only
+ * when its cursor is void ({@link TransferCursors}).
  *
  * <p>When only nodes are missing that have left and do not answer, the members are asked a second time: they may have received by
  * now all that those had. What they gave the first time may be older than that.
@@ -45,7 +48,10 @@ final class TransferRun {
         private final Member lastKnown;
         private String cursor;
         private long count;
+        /** Those that cost no progress are forgiven with the next page, or a long pull would give up a source that answers. */
         private int failures;
+
+        private int firstPages;
         /** Whether it gave all that it has, which is not all that it will have. */
         private boolean receiving;
 
@@ -157,8 +163,10 @@ final class TransferRun {
         records += page.records().size();
         pull.count += page.records().size();
         ports.listener().received(page.records().size());
+        pull.firstPages += pull.cursor == null ? 1 : 0;
+        pull.cursor = page.cursor();
         if (page.cursor() != null) {
-            pull.cursor = page.cursor();
+            pull.failures = pull.firstPages - 1;
             next(pull);
         } else if (page.total() != pull.count) {
             failed(
@@ -185,8 +193,10 @@ final class TransferRun {
             return;
         }
         String node = pull.lastKnown.id();
-        pull.cursor = null;
-        pull.count = 0;
+        if (!TransferCursors.isRepeatable(pull.cursor) || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
+            pull.cursor = null;
+            pull.count = 0;
+        }
         pull.failures++;
         if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
             pulls.remove(node);

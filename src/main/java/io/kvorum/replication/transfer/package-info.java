@@ -23,6 +23,8 @@
  *   <li>No write falls between the pull and its acknowledgement. Sources learn the topology in force before they give anything, and a
  *       write that was under way under the old one is checked against the new replicas when it ends ({@code MovedReplicas}).
  *       A source that has left and speaks too low a level cannot learn the topology: it gives its records, and does not count.
+ *   <li>All pages of a pull come from one incarnation and state of its source ({@code TransferCursors}). A page that is asked for again
+ *       is read again, so no record is under way for longer than one call.
  *   <li>After a switch a node holds its ranges only if its settled topology names that move. A next replica that has lost data answers
  *       nothing until the move has ended, for it cannot know which layout to ask.
  * </ol>

@@ -236,8 +236,12 @@ public final class DiskStore implements Store {
 
     @Override
     public Walk walk(Selection selection) {
+        return walk(selection, null);
+    }
+
+    private Walk walk(Selection selection, byte[] firstRow) {
         return new Walk() {
-            private byte[] cursor;
+            private byte[] cursor = firstRow;
 
             @Override
             public boolean next(long nowMillis, Predicate<StoredRecord> action) {
@@ -250,6 +254,23 @@ public final class DiskStore implements Store {
             public void prefetch(Runnable then) {
                 byte[] from = cursor;
                 prefetcher.run(() -> new Slice(table).selected(selection, from, Slice.Lines.IGNORED), then);
+            }
+
+            @Override
+            public boolean nextHashes(Hashes hashes) {
+                cursor = call(() -> new Slice(table).hashes(selection.ranges(), cursor, hashes));
+                return cursor != null;
+            }
+
+            @Override
+            public void prefetchHashes(Runnable then) {
+                byte[] from = cursor;
+                prefetcher.run(() -> new Slice(table).hashes(selection.ranges(), from, (position, hash) -> {}), then);
+            }
+
+            @Override
+            public Walk copy() {
+                return walk(selection, cursor);
             }
         };
     }

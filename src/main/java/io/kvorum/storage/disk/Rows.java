@@ -46,7 +46,6 @@ final class Rows {
     private static final byte[] NOTHING = {};
     private static final int HASH_HEAD = 1 + Integer.BYTES;
     private static final int TIME_HEAD = 2 + Long.BYTES;
-    private static final long SECTION_WIDTH = KeyHash.POSITIONS / Sections.COUNT;
 
     private Rows() {}
 
@@ -68,15 +67,21 @@ final class Rows {
 
     /** Where the hashes of a section begin; for {@link Sections#COUNT}, where all hashes end. */
     static byte[] section(int section) {
-        return section == Sections.COUNT ? new byte[] {'h' + 1} : position(section * SECTION_WIDTH);
+        return position(section * Sections.WIDTH);
     }
 
-    static int sectionOf(byte[] hashRow) {
-        return (int) (Integer.toUnsignedLong(ByteBuffer.wrap(hashRow).getInt(1)) / SECTION_WIDTH);
+    static long positionOf(byte[] hashRow) {
+        return Integer.toUnsignedLong(ByteBuffer.wrap(hashRow).getInt(1));
     }
 
-    private static byte[] position(long position) {
-        return ByteBuffer.allocate(HASH_HEAD).put(HASHES).putInt((int) position).array();
+    /** Where the hashes of a position on the ring begin; for {@link KeyHash#POSITIONS}, where all hashes end. */
+    static byte[] position(long position) {
+        return position == KeyHash.POSITIONS
+                ? new byte[] {'h' + 1}
+                : ByteBuffer.allocate(HASH_HEAD)
+                        .put(HASHES)
+                        .putInt((int) position)
+                        .array();
     }
 
     static byte kind(Ended kind) {

@@ -2,11 +2,13 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
-import io.kvorum.ring.SectionKeys;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Walk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.function.Predicate;
 
@@ -59,10 +61,14 @@ final class Slice {
 
     /** Shows the wanted records among these rows, or those that these index rows name. */
     byte[] records(byte[] from, byte[] to, Predicate<String> wanted, Lines lines) throws IOException {
-        return rows(from, to, (row, value) -> {
+        return rows(from, to, showing(wanted, lines));
+    }
+
+    private Table.RowVisitor showing(Predicate<String> wanted, Lines lines) {
+        return (row, value) -> {
             String key = Rows.keyOf(row);
             return !wanted.test(key) || lines.visit(key, Rows.isRecord(row) ? value : lookUp(row, key));
-        });
+        };
     }
 
     /** During a prefetch the record may just have been removed. That ends the prefetch early, and does no other harm. */
@@ -87,23 +93,28 @@ final class Slice {
         } else if (selection.deletedBefore() != 0) {
             from = Rows.time(Rows.TOMBSTONES, Long.MIN_VALUE);
             to = Rows.time(Rows.TOMBSTONES, selection.deletedBefore());
-        } else if (selection.keys() instanceof SectionKeys keys) {
-            return inSections(keys, cursor == null ? Rows.section(0) : cursor, lines);
+        } else if (selection.keys() instanceof RangeKeys keys) {
+            return inRanges(keys.ranges(), cursor, showing(keys.filter(), lines));
         }
         return records(cursor == null ? from : cursor, to, selection.keys(), lines);
     }
 
-    private byte[] inSections(SectionKeys keys, byte[] cursor, Lines lines) throws IOException {
-        int current = Rows.sectionOf(cursor);
-        int first = keys.sections().nextSetBit(current);
-        while (first >= 0) {
-            byte[] from = first == current ? cursor : Rows.section(first);
-            int end = keys.sections().nextClearBit(first);
-            byte[] stopped = hasRoom() ? records(from, Rows.section(end), keys, lines) : from;
+    /** Shows the hashes in these ranges; the cursor is as in {@link #selected}. */
+    byte[] hashes(KeyRanges ranges, byte[] cursor, Walk.Hashes hashes) throws IOException {
+        return inRanges(ranges, cursor, (row, hash) -> {
+            hashes.visit(Rows.positionOf(row), ByteBuffer.wrap(hash).getLong());
+            return true;
+        });
+    }
+
+    private byte[] inRanges(KeyRanges ranges, byte[] cursor, Table.RowVisitor visitor) throws IOException {
+        long position = cursor == null ? -1 : Rows.positionOf(cursor);
+        for (int range = ranges.rangeFrom(position); range < ranges.count(); range++) {
+            byte[] from = ranges.start(range) <= position ? cursor : Rows.position(ranges.start(range));
+            byte[] stopped = hasRoom() ? rows(from, Rows.position(ranges.end(range)), visitor) : from;
             if (stopped != null) {
                 return stopped;
             }
-            first = keys.sections().nextSetBit(end);
         }
         return null;
     }

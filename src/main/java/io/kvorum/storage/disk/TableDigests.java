@@ -23,7 +23,8 @@ final class TableDigests {
     long[] next(Table table) throws IOException {
         if (!isComplete()) {
             cursor = new Slice(table).rows(cursor, END, (row, hash) -> {
-                digests[Rows.sectionOf(row)] ^= ByteBuffer.wrap(hash).getLong();
+                digests[Sections.at(Rows.positionOf(row))] ^=
+                        ByteBuffer.wrap(hash).getLong();
                 return true;
             });
         }

@@ -12,7 +12,6 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.ReservedKeys;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -231,7 +230,8 @@ public final class MemoryStore implements Store, RecordMemory {
     @Override
     public Walk walk(Selection selection) {
         boolean isEmpty = selection.reservedOnly() && !mayHoldReserved;
-        return Walk.over(isEmpty ? Collections.emptyIterator() : records(), selection);
+        MemoryWalk.Records records = new MemoryWalk.Records(table, packer, packed -> new Held(packed.key(), packed));
+        return new MemoryWalk(records, selection, isEmpty ? KeyTable.PARTS : 0, List.of());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.kvorum.storage.table;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
+import io.kvorum.ring.KeyHash;
 import java.util.Arrays;
 
 /** A packed record where it lies, as {@link Packer} made it. */
@@ -63,6 +64,13 @@ public final class Packed {
     /** The key in UTF-8; made with every call. */
     byte[] utf8() {
         return content().bytes();
+    }
+
+    /** Where the key is on the ring. */
+    long position() {
+        PackedReader in = content();
+        int length = in.skip();
+        return KeyHash.hash(bytes, in.at() - length, length);
     }
 
     long hashOfKey(Hasher64 function) {

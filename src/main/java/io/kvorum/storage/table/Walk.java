@@ -1,11 +1,11 @@
 package io.kvorum.storage.table;
 
-import java.util.Iterator;
 import java.util.function.Predicate;
 
 /**
  * A pass over a store in slices, between which the store may change. It shows every record that belongs to its {@link Selection}
- * from its beginning to its end. It needs no closing. Used on the store's thread.
+ * from its beginning to its end. A slice shows records as they are then,
+ * however long the walk has paused. It needs no closing. Used on the store's thread.
  */
 public interface Walk {
 
@@ -25,15 +25,24 @@ public interface Walk {
         then.run();
     }
 
-    /** A walk that looks at each of these records. */
-    static Walk over(Iterator<StoredRecord> records, Selection selection) {
-        return (nowMillis, action) -> {
-            boolean hasRoom = true;
-            for (int i = 0; i < SLICE_LOOKED_AT && hasRoom && records.hasNext(); i++) {
-                StoredRecord record = records.next();
-                hasRoom = !selection.includes(record, nowMillis) || action.test(record);
-            }
-            return records.hasNext();
-        };
+    /**
+     * Shows the next slice as hashes, without reading values. Only the selection's {@linkplain Selection#ranges ranges} count. A walk
+     * uses either this method or {@link #next}.
+     *
+     * @return whether another slice follows
+     */
+    boolean nextHashes(Hashes hashes);
+
+    /** Prepares {@link #nextHashes}. */
+    default void prefetchHashes(Runnable then) {
+        then.run();
+    }
+
+    /** A walk that goes on from the same place, independently of this one. */
+    Walk copy();
+
+    /** Sees where a record is on the ring, and the hash of its dots. */
+    interface Hashes {
+        void visit(long position, long hash);
     }
 }

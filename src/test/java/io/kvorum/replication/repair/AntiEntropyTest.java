@@ -19,6 +19,7 @@ import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +51,7 @@ class AntiEntropyTest {
                 settings,
                 ports,
                 nodes::walk,
+                (node, request) -> Future.failedFuture("so few keys need no buckets"),
                 () -> n == 3 ? ring : new Placement(n, 8).ring(ring.epoch(), ring.members()));
     }
 

@@ -295,7 +295,37 @@ class RangeTransferTest {
     }
 
     @Test
-    void a_source_that_fails_begins_again_with_backoff() {
+    void a_page_that_was_cut_or_refused_is_asked_for_again_and_counts_once() {
+        joining();
+        call("node1").promise().complete(new TransferPage(List.of(RECORD), "a/0-1", 0, null));
+        call("node1").promise().fail("reset");
+        time.advance(10_000);
+        merging = Future.failedFuture("disk full");
+        call("node1").promise().complete(new TransferPage(List.of(RECORD), "a/0-2", 0, null));
+        merging = Future.succeededFuture();
+        time.advance(10_000);
+
+        assertThat(call("node1").cursor()).isEqualTo("a/0-1");
+        call("node1").promise().complete(new TransferPage(List.of(RECORD), null, 2, State.WHOLE));
+        end("node2");
+        assertThat(readGate.isClosed()).isFalse();
+    }
+
+    @Test
+    void failures_are_forgiven_while_pages_come() {
+        joining();
+        for (int page = 1; page < 70; page++) {
+            call("node1").promise().complete(new TransferPage(List.of(RECORD), "a/0-" + page, 0, null));
+            call("node1").promise().fail("reset");
+            time.advance(100);
+            assertThat(call("node1").promise().future().isComplete())
+                    .as("still in the backoff")
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void a_released_source_that_fails_begins_again_with_backoff() {
         joining();
         call("node1").promise().complete(new TransferPage(List.of(RECORD), "0-1", 0, null));
         call("node1").promise().fail("reset");

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.port.DiskFullException;
-import io.kvorum.ring.SectionKeys;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.table.MemoryStore;
@@ -90,7 +91,7 @@ class DiskStoreTest {
         long read = rowsReadBy(() -> {
             assertThat(store.list("", null, null, 10, 100, 9).get().keys()).hasSize(1);
             assertThat(StoreContract.walked(
-                            store, new Selection(new SectionKeys(section, "live"::equals), false, 0), 9))
+                            store, new Selection(new RangeKeys(Sections.ranges(section), "live"::equals), false, 0), 9))
                     .containsExactly("live");
             assertThat(StoreContract.walked(store, new Selection(key -> true, true, 0), 9))
                     .isEmpty();
@@ -99,6 +100,19 @@ class DiskStoreTest {
         });
 
         assertThat(read).isLessThan(10);
+    }
+
+    @Test
+    void hashes_of_ranges_cost_one_row_each_over_many_slices() {
+        List<Record> records = records(3 * MANY, "a", "v");
+        store.putAll(records);
+        KeyRanges ranges = KeyRanges.parse("7-1000000000,2000000000-4294967296");
+        long inRanges =
+                records.stream().filter(record -> ranges.contains(record.key())).count();
+
+        assertThat(rowsReadBy(
+                        () -> assertThat(StoreContract.hashes(store, ranges)).hasSize((int) inRanges)))
+                .isEqualTo(inRanges);
     }
 
     @Test

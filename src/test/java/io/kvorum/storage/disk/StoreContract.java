@@ -3,7 +3,8 @@ package io.kvorum.storage.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.request.Directory;
-import io.kvorum.ring.SectionKeys;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.journal.Journal;
@@ -75,11 +76,12 @@ public final class StoreContract {
         BitSet sections = new BitSet();
         keys.stream().filter(any -> random.nextBoolean()).forEach(any -> sections.set(Sections.of(any)));
         sections.set(Sections.COUNT - 1 - random.nextInt(3_000), Sections.COUNT);
+        agree(store -> hashes(store, Sections.ranges(sections)));
         for (Selection selection : List.of(
                 Selection.ALL,
                 new Selection(any -> true, true, 0),
                 new Selection(any -> !any.equals(key), false, 1 + random.nextInt(TIMES)),
-                new Selection(new SectionKeys(sections, any -> sections.get(Sections.of(any))), false, 0))) {
+                new Selection(new RangeKeys(Sections.ranges(sections), any -> !any.equals(key)), false, 0))) {
             agree(store -> walked(store, selection, now));
         }
         for (int i = 0; i < 8; i++) {
@@ -165,7 +167,20 @@ public final class StoreContract {
         Walk walk = store.walk(selection);
         boolean hasMore = true;
         while (hasMore) {
+            Walk original = walk;
+            walk = original.copy();
+            original.next(now, record -> false);
             hasMore = walk.next(now, record -> shown.add(record.key()) && shown.size() % 3 != 0);
+        }
+        return shown.stream().sorted().toList();
+    }
+
+    static List<String> hashes(Store store, KeyRanges ranges) {
+        List<String> shown = new ArrayList<>();
+        Walk walk = store.walk(new Selection(new RangeKeys(ranges, key -> true), false, 0));
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = walk.nextHashes((position, hash) -> shown.add(position + " " + hash));
         }
         return shown.stream().sorted().toList();
     }

@@ -1,0 +1,55 @@
+package io.kvorum.mutant;
+
+import java.util.List;
+
+/** How anti-entropy narrows what differs, and which pages of a transfer count. */
+final class RepairMutants {
+    private static final String BUCKETS = "replication/repair/DifferingBuckets.java";
+    private static final String CURSORS = "replication/transfer/TransferCursors.java";
+    private static final String SCHEDULES = "sim.RepairSchedulesTest";
+    private static final String ONLY_COST = "it costs work, and breaks no promise";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("stale-bucket-counts-as-equal", "A bucket differs only if the other replica has nothing in it.")
+                    .in(BUCKETS, "own.digests()[bucket] != others[bucket]", "others[bucket] == 0")
+                    .caughtByTest(SCHEDULES, "hints and reads repair most keys of a random cluster"),
+            Mutant.of("sections-not-split", "All records of a differing section are fetched.")
+                    .in("replication/repair/Comparison.java", "stopped || isSmall(own)", "true")
+                    .caughtByTest(SCHEDULES, ONLY_COST),
+            Mutant.of("transfer-page-skipped", "The cursor of a transfer leads past a page that got lost.")
+                    .in(
+                            "node/StoreWalks.java",
+                            "Walk records = from.records().copy();",
+                            "Walk records = from.records();")
+                    .caughtByTest(
+                            "node.StoreWalksTest",
+                            "the answer with a page must get lost, and no other source have its keys"),
+            Mutant.of("range-asked-for-by-an-old-list", "A page of a source that goes by another member list counts.")
+                    .in("peer/Peers.java", ".compose(response -> tellsOf(asOf, response)", ".compose(response -> true")
+                    .caughtByTest(
+                            "peer.PeersTest",
+                            "a disk must be replaced after a change of members, and its owner be slow to learn of that; the"
+                                    + " first seed that broke a promise so was 8021905"),
+            Mutant.of(
+                            "lack-of-a-source-ignored",
+                            "A source that lost its data, or still receives them, counts as one that gave all.")
+                    .in(
+                            "replication/transfer/TransferRun.java",
+                            "} else if (page.state() == TransferPage.State.RECEIVING) {",
+                            "} else if (false) {")
+                    .caughtByTest(
+                            "replication.transfer.RangeTransferTest",
+                            "three nodes must meet, one new, one with a new disk, one away; the first seed that broke a"
+                                    + " promise so was 8003051"),
+            Mutant.of("transfer-not-resumed", "A failed page starts the transfer again.")
+                    .in(CURSORS, "cursorOrNull.contains(SEPARATOR)", "false")
+                    .caughtByTest(SCHEDULES, ONLY_COST),
+            Mutant.of("cursor-outlives-a-restart", "A source takes a cursor of its former incarnation.")
+                    .in(CURSORS, "incarnation + SEPARATOR + ", "")
+                    .caughtByTest(SCHEDULES, "another walk must have come just as far since the restart"),
+            Mutant.of("cursor-outlives-the-receiving", "Pages count that a source gave before it held its ranges.")
+                    .in(CURSORS, " + state.wireName() + SEPARATOR", "")
+                    .caughtByTest(SCHEDULES, "the source's own transfer must end between two pages"));
+
+    private RepairMutants() {}
+}
