@@ -9,7 +9,7 @@ config:
   limits: {diskReserveBytes: 5000000000}
   log: {format: json}
 service: {type: LoadBalancer, annotations: {example.com/internal: "true"}}
-storage: {size: 100Gi, className: fast}
+storage: {engine: disk, size: 100Gi, className: fast}
 zoneSpread: DoNotSchedule
 tls: {enabled: true, dnsNames: [kv.example.com]}
 accounts: {secretName: accounts}

@@ -5,6 +5,7 @@
 #   java -jar target/kvorum.jar cluster nodes --server http://localhost:8080
 #
 # The volumes outlive `down`; `down --volumes` deletes the data. compose.secure.yaml adds TLS and accounts.
+# With KVORUM_STORAGE_ENGINE=disk in your environment, the nodes keep their records on disk.
 x-node: &node
   image: ${CLUSTER_IMAGE:-kvorum:dev}
   read_only: true
@@ -38,6 +39,7 @@ services:
       KVORUM_NODE_ID: node1
       KVORUM_HTTP_ADVERTISED: node1:8080
       KVORUM_CLUSTER_PEERS: node2=node2:8080,node3=node3:8080
+      KVORUM_STORAGE_ENGINE:
 
   node2:
     <<: *node
@@ -48,6 +50,7 @@ services:
       KVORUM_NODE_ID: node2
       KVORUM_HTTP_ADVERTISED: node2:8080
       KVORUM_CLUSTER_PEERS: node1=node1:8080,node3=node3:8080
+      KVORUM_STORAGE_ENGINE:
 
   node3:
     <<: *node
@@ -58,6 +61,7 @@ services:
       KVORUM_NODE_ID: node3
       KVORUM_HTTP_ADVERTISED: node3:8080
       KVORUM_CLUSTER_PEERS: node1=node1:8080,node2=node2:8080
+      KVORUM_STORAGE_ENGINE:
 
 volumes:
   node1-data: {name: kvorum-node1}

@@ -27,7 +27,7 @@ service:
   type: ClusterIP
   annotations: {}
 
-# Records may take about two thirds of a limit of 1Gi or more. 1Gi holds four million keys with values of 100 bytes.
+# Records in memory may take about two thirds of a limit of 1Gi or more. 1Gi holds four million keys with values of 100 bytes.
 resources:
   # The request for memory follows the limit, because a node plans with all of it.
   requests: {cpu: 500m}
@@ -35,6 +35,9 @@ resources:
 
 # One volume for each pod. It outlives scaling down and `helm uninstall`. The manual says how to grow it.
 storage:
+  # Where the records are kept: memory, or disk for more data than memory. After a change, each pod converts its data as it restarts.
+  engine: memory
+  # With the disk engine, this limits the data: allow twice a node's records, plus 1Gi.
   size: 10Gi
   # Empty for the default class.
   className: ""

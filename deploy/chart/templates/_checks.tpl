@@ -6,6 +6,12 @@
 {{- if eq (int .Values.replicas) 2 -}}
   {{- fail "Set replicas to 1, or to 3 or more: two nodes stand no failure, and a second one gets keys only when a third comes" -}}
 {{- end -}}
+{{- if ((.Values.config).storage).engine -}}
+  {{- fail "Remove config.storage.engine, and set the value storage.engine instead" -}}
+{{- end -}}
+{{- if and (eq (toString .Values.storage.engine) "disk") (lt (include "kvorum.quantity" .Values.storage.size | float64) 1e9) -}}
+  {{- fail (printf "storage.size is %s, but the disk engine needs at least 1G for its log and compactions" .Values.storage.size) -}}
+{{- end -}}
 {{- range .Values.extraEnv -}}
   {{- if eq .name "KVORUM_NODE_ID" -}}
     {{- fail "Remove KVORUM_NODE_ID from extraEnv: a node's id is the name of its pod" -}}

@@ -78,6 +78,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
       "http" (dict "port" (int .Values.port))
       "cluster" (dict "name" $name "founders" "all")
       "access" $access -}}
+{{- /* The default is left out, because images before 0.4.0 do not know the setting. */ -}}
+{{- if eq (toString .Values.storage.engine) "disk" -}}
+{{- $_ := set $config "storage" (dict "engine" "disk") -}}
+{{- end -}}
 {{- if .Values.tls.enabled -}}
 {{- $_ := set $config "tls" (dict
       "mode" "required"

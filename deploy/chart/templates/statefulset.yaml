@@ -49,7 +49,7 @@ spec:
           env: {{- include "kvorum.env" $env | nindent 12 }}
           ports:
             - {name: api, containerPort: {{ int .Values.port }}}
-          # Plain HTTP, which a node allows for its probes in every tls.mode.
+          # Plain HTTP, which a node allows for its probes in every tls.mode. A node is live while it recovers or converts its data.
           startupProbe:
             httpGet: {path: /health/live, port: api}
             periodSeconds: 2

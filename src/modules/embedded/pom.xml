@@ -52,6 +52,13 @@
       <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <classifier>${rocksdb.classifier}</classifier>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -20,8 +20,6 @@
     <!-- -Dtest and -Dit.test name tests of this module, so a name that matches none is a mistake. -->
     <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
-    <!-- Without a classifier the jar has the native code of all systems. -->
-    <rocksdb.classifier/>
   </properties>
 
   <dependencyManagement>
@@ -235,7 +233,7 @@
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
       <classifier>${rocksdb.classifier}</classifier>
-      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <!-- The libraries of the console. -->
     <dependency>
@@ -468,6 +466,11 @@
             <configuration>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <outputFile>${project.build.directory}/kvorum.jar</outputFile>
+              <artifactSet>
+                <excludes>
+                  <exclude>org.rocksdb:*</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
                 <!-- What the console needs of its webjars. -->
                 <filter>
@@ -544,6 +547,11 @@
                   <resource>META-INF/FastCSV-MIT.txt</resource>
                   <file>${kvorum.root}/src/main/licenses/FastCSV-MIT.txt</file>
                 </transformer>
+                <!-- rocksdbjni.jar brings no licence texts, and the image has no other place for them. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/RocksDB.txt</resource>
+                  <file>${kvorum.root}/src/main/licenses/RocksDB.txt</file>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/THIRD-PARTY.txt</resource>
                   <file>${project.build.directory}/licenses/THIRD-PARTY.txt</file>
@@ -606,18 +614,6 @@
   </build>
 
   <profiles>
-    <!-- A third of the download. -->
-    <profile>
-      <id>linux</id>
-      <activation>
-        <os>
-          <name>linux</name>
-        </os>
-      </activation>
-      <properties>
-        <rocksdb.classifier>linux64</rocksdb.classifier>
-      </properties>
-    </profile>
     <!-- Generates the code that runs the benchmarks among the tests. -->
     <profile>
       <id>jmh</id>
@@ -692,6 +688,7 @@
                       <directory>${project.build.directory}</directory>
                       <includes>
                         <include>kvorum.jar</include>
+                        <include>rocksdbjni.jar</include>
                         <include>${project.build.finalName}.tar.gz</include>
                         <include>${project.build.finalName}-cyclonedx.json</include>
                       </includes>

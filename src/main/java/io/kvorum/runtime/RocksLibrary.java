@@ -10,7 +10,7 @@ import org.rocksdb.util.Environment;
 
 /** Loads RocksDB, which is optional. JNI binds to the names of its classes, so no jar of Kvorum holds a relocated copy. */
 final class RocksLibrary {
-    private static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
+    static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
 
     private static boolean loaded;
 
@@ -31,11 +31,28 @@ final class RocksLibrary {
                             + ARTIFACT + " to the application",
                     e);
         } catch (IOException | RuntimeException | LinkageError e) {
-            throw new StorageException(
-                    StorageException.Kind.IO,
-                    "RocksDB's native library cannot be loaded (" + e.getMessage() + "): use " + ARTIFACT
-                            + " without a classifier, install libstdc++, and point -Djava.io.tmpdir at a directory where files may be written and executed",
-                    e);
+            throw new StorageException(StorageException.Kind.IO, adviceFor(e), e);
+        }
+    }
+
+    private static String adviceFor(Throwable failure) {
+        if (!hasNativeCode()) {
+            return "This RocksDB jar has no native code for " + System.getProperty("os.name") + " on "
+                    + System.getProperty("os.arch")
+                    + " with this C library: replace rocksdbjni.jar, or the application's dependency, with " + ARTIFACT
+                    + " without a classifier, which covers Linux, macOS and Windows";
+        }
+        return "RocksDB's native library cannot be loaded (" + failure + "): "
+                + (failure.toString().contains("libstdc++")
+                        ? "install libstdc++"
+                        : "point -Djava.io.tmpdir at a directory where files may be written and executed");
+    }
+
+    private static boolean hasNativeCode() {
+        try {
+            return RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null;
+        } catch (UnsupportedOperationException unknownSystem) {
+            return false;
         }
     }
 

@@ -39,15 +39,16 @@ class ImageIT {
     }
 
     @Test
-    void the_kernel_s_own_way_to_wait_for_sockets_needs_no_place_to_unpack_a_library() {
+    void epoll_and_rocksdb_need_no_place_to_unpack_a_library() {
         try (GenericContainer<?> container = new GenericContainer<>(DockerEngine.IMAGE)) {
             container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
             container.withCreateContainerCmdModifier(
                     command -> Objects.requireNonNull(command.getHostConfig()).withReadonlyRootfs(true));
+            container.withEnv("KVORUM_STORAGE_ENGINE", "disk");
             container.withCommand(
                     "server", "--stop-when-ready", "--data-dir", "/data", "--set", "http.transport=epoll");
             container.start();
-            assertThat(container.getLogs()).contains("Sockets are served by epoll");
+            assertThat(container.getLogs()).contains("Sockets are served by epoll", "Records are kept on disk");
         }
     }
 

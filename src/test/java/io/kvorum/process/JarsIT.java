@@ -66,6 +66,7 @@ class JarsIT {
             assertThat(text(jar, "META-INF/LICENSE.txt")).contains("QOS.ch", "Gil Tene");
             assertThat(text(jar, "META-INF/EPL-2.0.md")).contains("Eclipse Public License - v 2.0");
             assertThat(text(jar, "META-INF/FastCSV-MIT.txt")).contains("MIT License", "Siegmar");
+            assertThat(text(jar, "META-INF/RocksDB.txt")).contains("Apache-2.0", "LevelDB");
             assertThat(text(jar, "META-INF/NOTICE")).contains("Jackson", "Micrometer", "Prometheus");
         }
     }
@@ -88,6 +89,17 @@ class JarsIT {
         }
     }
 
+    @Test
+    void rocksdb_lies_beside_the_fat_jar_which_names_it() throws IOException {
+        try (JarFile jar = new JarFile(Java.kvorumJar().toFile())) {
+            String beside = jar.getManifest().getMainAttributes().getValue("Class-Path");
+
+            assertThat(Java.kvorumJar().resolveSibling(beside)).isNotEmptyFile();
+            assertThat(jar.getEntry("org/rocksdb/RocksDB.class")).isNull();
+            assertThat(text(jar, "META-INF/THIRD-PARTY.txt")).contains("org.rocksdb:rocksdbjni");
+        }
+    }
+
     private static String text(JarFile jar, String name) throws IOException {
         return new String(jar.getInputStream(jar.getEntry(name)).readAllBytes(), StandardCharsets.UTF_8);
     }
@@ -107,6 +119,8 @@ class JarsIT {
                     Java.kvorumJar().toString(),
                     "server",
                     "--stop-when-ready",
+                    "--set",
+                    "storage.engine=disk",
                     "--addr",
                     ":0"));
             Path errors = directory.resolve("errors.log");

@@ -66,7 +66,8 @@ class KvorumNodeIT {
     }
 
     @Test
-    void a_given_directory_has_one_node_at_a_time_and_keeps_the_data(@TempDir Path directory) throws IOException {
+    void a_given_directory_has_one_node_at_a_time_and_keeps_the_data_through_a_change_of_engine(@TempDir Path directory)
+            throws IOException {
         KvorumNode.Builder builder = KvorumNode.builder().dataDir(directory);
         KvorumNode first = builder.start();
         put(first, "/kv/greeting");
@@ -79,7 +80,8 @@ class KvorumNodeIT {
         assertThat(Thread.interrupted()).isTrue();
         first.close();
 
-        try (KvorumNode second = builder.start()) {
+        try (KvorumNode second = builder.set("storage.engine", "disk").start()) {
+            assertThat(directory.resolve("node1/table-1")).isNotEmptyDirectory();
             assertThat(get(second, "/kv/greeting")).contains("hello");
         }
     }
