@@ -65,6 +65,7 @@ class GrowingUnderLoadTest extends CliTest {
     }
 
     @Test
+    @Tag("full")
     void one_node_becomes_three_then_five_and_three_again() throws IOException {
         growFromOneToThree();
 

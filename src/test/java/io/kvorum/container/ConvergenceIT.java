@@ -32,6 +32,7 @@ class ConvergenceIT {
     }
 
     @Test
+    @Tag("full")
     void a_paused_node_holds_nobody_up_and_catches_up_afterwards() {
         NodeApi first = cluster.node(1);
         NodeApi second = cluster.node(2);
@@ -62,6 +63,7 @@ class ConvergenceIT {
     }
 
     @Test
+    @Tag("full")
     void a_read_repairs_a_stale_replica() {
         cluster.container(3).cutFromPeers();
         writeAll(cluster.node(1), "new");

@@ -32,6 +32,7 @@ class NodeFailureIT {
     }
 
     @Test
+    @Tag("full")
     void writes_and_reads_go_on_when_one_node_is_killed() {
         LastWrites writes = new LastWrites();
         NodeApi first = cluster.node(1);
@@ -52,6 +53,7 @@ class NodeFailureIT {
     }
 
     @Test
+    @Tag("full")
     void two_killed_nodes_leave_no_quorum_and_no_wrong_answer() {
         LastWrites writes = new LastWrites();
         NodeApi survivor = cluster.node(1);

@@ -9,27 +9,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MutantSampleTest {
-    private static long samplesOfFiveWith(Mutant mutant, String... changedFiles) {
-        return LongStream.range(0, 5)
+    private static long samplesOfTenWith(Mutant mutant, String... changedFiles) {
+        return LongStream.range(0, 10)
                 .filter(number -> new MutantSample(number, Set.of(changedFiles)).contains(mutant))
                 .count();
     }
 
     @Test
-    void five_samples_in_a_row_have_each_mutant_once() {
-        assertThat(Mutants.ALL).map(mutant -> samplesOfFiveWith(mutant)).containsOnly(1L);
+    void ten_samples_in_a_row_have_each_mutant_once() {
+        assertThat(Mutants.ALL).map(mutant -> samplesOfTenWith(mutant)).containsOnly(1L);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "src/main/java/io/kvorum/quorum/Ballot.java, 5",
-        "src/test/java/io/kvorum/quorum/WriteTallyTest.java, 5",
+        "src/main/java/io/kvorum/quorum/Ballot.java, 10",
+        "src/test/java/io/kvorum/quorum/WriteTallyTest.java, 10",
         "src/main/java/io/kvorum/version/Ballot.java, 1"
     })
     void every_sample_has_a_mutant_whose_source_or_test_has_changed(String changed, long samples) {
         Mutant mutant = Mutant.of("any", "It is an example.")
                 .in("quorum/Ballot.java", "", "")
                 .caughtByTest("quorum.WriteTallyTest#one_test", "it is an example");
-        assertThat(samplesOfFiveWith(mutant, changed)).isEqualTo(samples);
+        assertThat(samplesOfTenWith(mutant, changed)).isEqualTo(samples);
     }
 }

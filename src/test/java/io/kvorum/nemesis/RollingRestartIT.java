@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * of three nodes up, W=2 and R=2 every request that reaches a running node must be answered at once, and nothing is lost.
  */
 @Tag("long")
+@Tag("full")
 class RollingRestartIT {
     private static final int CLIENTS = 6;
     private static final int ROUNDS = Math.max(1, Integer.getInteger("nemesis.kills", 2) / 25);

@@ -215,6 +215,7 @@ class NodeProofTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("full")
     void nodes_with_a_secret_may_share_one_certificate(boolean hasClientAuth) {
         Issued shared = hasClientAuth ? authority.node("all") : authority.server("all", "*.kv.test");
         with(shared, secret()).startUnmet("node1");

@@ -91,6 +91,7 @@ class ChangeOverIT {
     }
 
     @Test
+    @Tag("full")
     void an_open_cluster_gets_a_secret_and_accounts_and_goes_back_without_a_failed_request() throws Exception {
         follow("With a cluster secret instead of TLS");
         assertDoorIsShut();
