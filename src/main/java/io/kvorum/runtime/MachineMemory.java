@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The memory that a node has for itself.
@@ -80,11 +81,14 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         return new MachineMemory(machine, machine == installed || (!isGranted && installed == KernelMemory.UNLIMITED));
     }
 
-    /** Whether jvm.options alone has sized the heap of G1. The node then owns its process and its machine. */
+    /** Whether jvm.options alone has sized the heap of G1, and the node can ask for a full collection. */
     public static boolean isHeapAutomatic() {
         return System.getProperty(GRANTED) == null
                 && !ofThisJvm().equals(NONE)
                 && HeapRegions.bytes() > 0
+                && Stream.of("DisableExplicitGC", "ExplicitGCInvokesConcurrent")
+                        .flatMap(name -> flag(name).stream())
+                        .noneMatch(flag -> Boolean.parseBoolean(flag.getValue()))
                 && flag("MinHeapSize")
                         .filter(flag -> flag.getOrigin() == VMOption.Origin.ERGONOMIC)
                         .isPresent();

@@ -3,9 +3,9 @@ package io.kvorum.runtime;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.management.JMException;
@@ -19,7 +19,7 @@ import javax.management.ObjectName;
  */
 public final class MemoryTrimmer {
     private static final long TICK_MILLIS = 100;
-    private static final int FIRST_TICKS = 30;
+    private static final int RETRY_TICKS = 30;
     private static final int USUAL_TICKS = 600;
     /** G1 returns memory in the background, so the effect of a trim shows late. */
     private static final int LEAST_TICKS = 3;
@@ -33,11 +33,11 @@ public final class MemoryTrimmer {
     private static final String MAX_FREE = "MaxHeapFreeRatio";
 
     private final BooleanSupplier isUrgent;
-    private final Supplier<Future<?>> trim;
-    private Future<?> last = Future.succeededFuture();
-    private int ticks = USUAL_TICKS - FIRST_TICKS;
+    private final Supplier<Future<Boolean>> trim;
+    private Future<Boolean> last = Future.succeededFuture(false);
+    private int ticks;
 
-    MemoryTrimmer(BooleanSupplier isUrgent, Supplier<Future<?>> trim) {
+    MemoryTrimmer(BooleanSupplier isUrgent, Supplier<Future<Boolean>> trim) {
         this.isUrgent = isUrgent;
         this.trim = trim;
     }
@@ -48,7 +48,7 @@ public final class MemoryTrimmer {
         double urgentBytes = URGENT_SHARE * MachineMemory.ofThisJvm().bytes();
         MemoryTrimmer trimmer = new MemoryTrimmer(
                 () -> hasHeapGrown() && kernel.anonymousBytes() > urgentBytes,
-                () -> vertx.executeBlocking(Executors.callable(MemoryTrimmer::trim), false));
+                () -> vertx.executeBlocking(MemoryTrimmer::trim, false));
         return vertx.setPeriodic(TICK_MILLIS, timer -> trimmer.tick());
     }
 
@@ -57,18 +57,18 @@ public final class MemoryTrimmer {
             return;
         }
         ticks++;
-        if (ticks >= USUAL_TICKS || (ticks >= LEAST_TICKS && isUrgent.getAsBoolean())) {
+        int due = last.failed() || last.result() ? USUAL_TICKS : RETRY_TICKS;
+        if (ticks >= due || (ticks >= LEAST_TICKS && isUrgent.getAsBoolean())) {
             ticks = 0;
             last = trim.get();
         }
     }
 
-    /** Blocks. Needs {@link MachineMemory#isHeapAutomatic}. */
-    public static synchronized void trim() {
-        if (hasHeapGrown()) {
-            shrinkHeap(Runtime.getRuntime());
-        }
+    /** Blocks. Needs {@link MachineMemory#isHeapAutomatic}. Returns false if the JVM has skipped a collection. */
+    public static synchronized boolean trim() {
+        boolean isDone = !hasHeapGrown() || shrinkHeap(Runtime.getRuntime());
         trimNativeHeap();
+        return isDone;
     }
 
     private static boolean hasHeapGrown() {
@@ -77,17 +77,34 @@ public final class MemoryTrimmer {
     }
 
     /** G1 takes the new size only as a ratio to what is live, so a first collection measures that. */
-    private static void shrinkHeap(Runtime jvm) {
+    private static boolean shrinkHeap(Runtime jvm) {
         HotSpotDiagnosticMXBean flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String usual = flags.getVMOption(MAX_FREE).getValue();
-        jvm.gc();
+        if (!collect()) {
+            return false;
+        }
         // G1 counts whole regions.
         long live = jvm.totalMemory() - jvm.freeMemory() + 2L * HeapRegions.bytes();
         long livePercent = Math.max(1, Math.round(100 * live / (COMMITTED_SHARE * jvm.maxMemory())));
         long leastFree = Long.parseLong(flags.getVMOption("MinHeapFreeRatio").getValue());
         flags.setVMOption(MAX_FREE, Long.toString(Math.max(leastFree, 100 - livePercent)));
-        jvm.gc();
+        boolean hasShrunk = collect();
         flags.setVMOption(MAX_FREE, usual);
+        return hasShrunk;
+    }
+
+    /** JDK 17 skips the collection while native code holds an array, as it does to inflate a class. */
+    private static boolean collect() {
+        long before = fullCollections();
+        System.gc();
+        return fullCollections() > before;
+    }
+
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> collector.getName().equals("G1 Old Generation"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 
     /** glibc keeps what RocksDB frees in the arena of the thread that allocated it, where other threads cannot use it. */

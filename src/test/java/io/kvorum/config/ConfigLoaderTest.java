@@ -92,7 +92,7 @@ class ConfigLoaderTest {
                              "vnodes": 7, "join": "b:2", "maxLevel": 1, "founders": "all"},
                  "quorum": {"n": 5, "w": 4, "r": 3, "timeoutMs": 5, "maxTimeoutMs": 6, "peerTimeoutMs": 4},
                  "conflicts": "siblings", "repair": "blocking",
-                 "storage": {"engine": "disk"},
+                 "storage": {"engine": "disk", "cacheBytes": 20000000},
                  "wal": {"fsync": "interval", "fsyncIntervalMs": 5, "segmentBytes": 100000},
                  "snapshot": {"intervalSeconds": 5}, "tombstones": {"keepSeconds": 5}, "clock": {"maxSkewMs": 5},
                  "limits": {"keyBytes": 5, "valueBytes": 6, "headerBytes": 2000, "uriBytes": 2000, "siblings": 5,

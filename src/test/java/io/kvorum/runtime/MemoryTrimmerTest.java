@@ -11,11 +11,12 @@ class MemoryTrimmerTest {
     private int trims;
 
     @ParameterizedTest
-    @CsvSource({"false, true, 2", "true, true, 400", "true, false, 1"})
-    void trims_are_rare_unless_the_limit_is_near_and_never_overlap(boolean isUrgent, boolean ends, int inTwoMinutes) {
+    @CsvSource({"false, true, 2", "true, true, 400", "false, false, 40", "true, , 1"})
+    void trims_are_rare_unless_the_limit_is_near_or_one_was_skipped_and_never_overlap(
+            boolean isUrgent, Boolean isDone, int inTwoMinutes) {
         MemoryTrimmer trimmer = new MemoryTrimmer(() -> isUrgent, () -> {
             trims++;
-            return ends ? Future.succeededFuture() : Promise.promise().future();
+            return isDone == null ? Promise.<Boolean>promise().future() : Future.succeededFuture(isDone);
         });
 
         for (int i = 0; i < 1_200; i++) {
