@@ -46,10 +46,14 @@ final class RepairMutants {
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("cursor-outlives-a-restart", "A source takes a cursor of its former incarnation.")
                     .in(CURSORS, "incarnation + SEPARATOR + ", "")
-                    .caughtByTest(SCHEDULES, "another walk must have come just as far since the restart"),
+                    .caughtByTest(
+                            SCHEDULES + "#cursor_from_before_a_restart_does_not_lead_into_another_walk",
+                            "another walk must have come just as far since the restart"),
             Mutant.of("cursor-outlives-the-receiving", "Pages count that a source gave before it held its ranges.")
                     .in(CURSORS, " + state.wireName() + SEPARATOR", "")
-                    .caughtByTest(SCHEDULES, "the source's own transfer must end between two pages"));
+                    .caughtByTest(
+                            SCHEDULES + "#pages_from_before_the_source_held_its_ranges_do_not_count",
+                            "the source's own transfer must end between two pages"));
 
     private RepairMutants() {}
 }
