@@ -26,6 +26,7 @@ import memory
 import overload
 import own_clients
 import rate
+import repair
 import security
 import sessions
 import sizes
@@ -58,6 +59,7 @@ MODES = {
     "conditional": conditional,
     "watch": watch,
     "lists": lists,
+    "repair": repair,
     "sessions": sessions,
     "spring": spring,
     "idempotency": idempotency,
