@@ -46,6 +46,7 @@ public final class HttpStore implements Store {
             case REPLACE -> send(request(HttpMethod.PUT, url).putHeader("If-Match", "*"), body);
             case ADD, ADD_TO_ONE -> send(request(HttpMethod.PATCH, url + "?add=1"), "");
             case DELETE -> send(request(HttpMethod.DELETE, url), "");
+            default -> throw new UnsupportedOperationException(op.name());
         };
     }
 
@@ -56,8 +57,9 @@ public final class HttpStore implements Store {
     private CompletionStage<?> send(RequestOptions options, String body) {
         Promise<Void> answered = Promise.promise();
         // From another thread, a response could end before its body is asked for.
-        context.runOnContext(ignored ->
-                client.request(options).compose(request -> answer(request, body)).onComplete(answered));
+        context.runOnContext(ignored -> client.request(options)
+                .compose(request -> answer(request, body))
+                .onComplete(answered));
         return answered.future().toCompletionStage().toCompletableFuture().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"log"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -23,6 +24,12 @@ type load struct {
 	created *atomic.Int64
 	// Whether all clients count in one key.
 	add bool
+	// Whether they count in random keys.
+	count bool
+	// Of each key; nil unless the clients compare and set. Each client has its own keys, which are a multiple of the clients.
+	revisions []int64
+	// For keys that are written now; 0 without a TTL.
+	lease *atomic.Int64
 }
 
 // What one client saw.
@@ -58,7 +65,7 @@ func (l load) run(members []member, length time.Duration) result {
 	for client := range tallies {
 		running.Go(func() {
 			random := rand.New(rand.NewPCG(l.seed, uint64(client)))
-			tallies[client] = l.ask(ctx, members[client%len(members)], random, due)
+			tallies[client] = l.ask(ctx, client, members[client%len(members)], random, due)
 		})
 	}
 	running.Wait()
@@ -66,7 +73,7 @@ func (l load) run(members []member, length time.Duration) result {
 }
 
 // One client, until the time is up. What is under way then counts as sent only.
-func (l load) ask(ctx context.Context, store member, random *rand.Rand, due *pace) tally {
+func (l load) ask(ctx context.Context, client int, store member, random *rand.Rand, due *pace) tally {
 	var seen tally
 	for due.wait(ctx) {
 		key, put := l.key(1+random.IntN(l.keys)), random.IntN(100) < l.puts
@@ -75,9 +82,13 @@ func (l load) ask(ctx context.Context, store member, random *rand.Rand, due *pac
 		began := time.Now()
 		switch {
 		case l.created != nil:
-			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value)
+			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value, l.lease.Load())
+		case l.revisions != nil:
+			err = l.compareAndSet(ctx, store, (client+seen.sent*l.clients)%l.keys)
+		case l.count:
+			err = store.add(ctx, key, l.lease.Load())
 		case l.add:
-			err = store.add(ctx, l.key(0))
+			err = store.add(ctx, l.key(0), l.lease.Load())
 		case l.page > 0:
 			err = store.list(ctx, key, l.page)
 		case put:
@@ -102,6 +113,26 @@ func (l load) ask(ctx context.Context, store member, random *rand.Rand, due *pac
 		seen.latencies = append(seen.latencies, took)
 	}
 	return seen
+}
+
+func (l load) compareAndSet(ctx context.Context, store member, index int) (err error) {
+	l.revisions[index], err = store.compareAndSet(ctx, l.key(1+index), l.value, l.revisions[index], l.lease.Load())
+	return err
+}
+
+// Creates the keys that the clients will compare and set.
+func (l load) createKeys(members []member) {
+	var running sync.WaitGroup
+	for client := range l.clients {
+		running.Go(func() {
+			for index := client; index < l.keys; index += l.clients {
+				if err := l.compareAndSet(context.Background(), members[client%len(members)], index); err != nil {
+					log.Fatal(err)
+				}
+			}
+		})
+	}
+	running.Wait()
 }
 
 func (l load) sum(tallies []tally, length time.Duration) result {

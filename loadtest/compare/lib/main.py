@@ -70,7 +70,7 @@ MODES = {
     "engines": engines,
     "security": security,
 }
-SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in stall.SUBJECTS)]))
+SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *own_clients.SUBJECTS))]))
 QUICK = {
     "settle": 1,
     "seconds": 2,
@@ -93,6 +93,10 @@ def names(text, known=SUBJECTS):
 
 def parts(text):
     return names(text, security.PARTS)
+
+
+def ops(text: str) -> list[str]:
+    return list(dict.fromkeys(names(text, own_clients.OPS)))
 
 
 def jar_file(text):
@@ -159,8 +163,9 @@ def parser():
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk and engines (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar)")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar), and own-clients")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
+    add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
@@ -194,6 +199,7 @@ DEFAULTS = {
     "loops": [1, 3],
     "baseline": None,
     "parts": list(security.PARTS),
+    "ops": list(own_clients.OPS),
     "java_opts": None,
     "out": ROOT / "target" / "compare",
     "data": None,
@@ -218,8 +224,8 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "heap"):
-        root.error(f"only builds and heap measure beside a --baseline, found {options.mode}")
+    if options.baseline is not None and options.mode not in ("builds", "heap", "own-clients"):
+        root.error(f"only builds, heap and own-clients measure beside a --baseline, found {options.mode}")
     if options.mode == "turns" and not turns.pairs_of(options):
         root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
     kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS}.get(options.mode, ())

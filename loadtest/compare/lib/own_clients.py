@@ -4,20 +4,32 @@ import contextlib
 import statistics
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from cassandra import Cassandra3
 from client import compile_client, java_client, running
 from fill import fill
-from machine import Window
+from generators import TTL_OPS
+from machine import Failure, Window
 from measure import load_of, measure_once, median
 from report import progress, table
 from settling import compiling, processes_of, settle
 from subjects import Etcd3, Kvorum3
 
+
+class KvorumDisk3(Kvorum3):
+    name = "kvorum-disk-3"
+    title = "Kvorum on disk, 3 nodes"
+    prefix = "disk-"
+
+    def command(self, index: int) -> list[Any]:
+        return [*super().command(index), "--set", "storage.engine=disk"]
+
+
 # The ratios are those of the first to each of the others.
-SUBJECTS = (Kvorum3, Etcd3, Cassandra3)
-OPS = ("PUT", "GET", "CREATE")
+SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3, Cassandra3)
+OPS = ("PUT", "GET", "CREATE", *TTL_OPS)
 CALLS = 64
 # As much as a Cassandra node has. The conditional inserts of a run are millions of keys.
 JAVA_OPTS = ["-Xmx3g"]
@@ -30,23 +42,43 @@ MOST_IDLE_PROBES = 10
 def run(context: Any) -> None:
     options = context.options
     kinds = [kind for kind in SUBJECTS if kind.name in options.subjects]
-    cells: list[dict[str, Any]] = []
+    kinds += [baseline(number, jar) for number, jar in enumerate(options.baseline or [], 1)]
+    cells: dict[tuple[str, str], dict[str, Any]] = {}
     with context.started_together(kinds, java_opts=JAVA_OPTS) as stores, contextlib.ExitStack() as clients:
         subjects = [clients.enter_context(by_own_client(store)) for store in stores]
         for subject in subjects:
-            fill(subject, options.keys, options.value_bytes, CALLS)
-            settle(subject, OPS, options)
-        for op in OPS:
-            rounds = [one_round(subjects, op, number, options) for number in range(options.rounds)]
-            cells += [{"subject": kind.name, "op": op, "rounds": [each[i] for each in rounds]} for i, kind in enumerate(kinds)]
-            context.save({"cells": cells})
-    show(cells)
+            if {"PUT", "GET"} & set(options.ops):
+                fill(subject, options.keys, options.value_bytes, CALLS)
+        # Keys with a TTL come last, because their purge would take processor time from the other operations.
+        for ops in ([op for op in options.ops if op not in TTL_OPS], [op for op in options.ops if op in TTL_OPS]):
+            able = [subject for subject in subjects if ops and not (isinstance(subject, Cassandra3) and ops[0] in TTL_OPS)]
+            for subject in able:
+                settle(subject, tuple(ops), options)
+            for op, number in order_of(ops, options.rounds):
+                for subject, figures in zip(able, one_round(able, op, number, options), strict=True):
+                    cells.setdefault((op, subject.name), {"subject": subject.name, "op": op, "rounds": []})["rounds"].append(figures)
+                context.save({"cells": list(cells.values())})
+    if not cells:
+        raise Failure(f"{Cassandra3.name} has no load with a TTL: name other --ops or --subjects")
+    show(list(cells.values()))
+
+
+def baseline(number: int, jar: Path) -> type[Kvorum3]:
+    """Only the nodes are those of the jar. The client is that of the build which is measured."""
+    return type("Baseline", (Kvorum3,), {"name": f"baseline-{number}", "prefix": f"baseline{number}-", "jar": jar})
+
+
+def order_of(ops: list[str], rounds: int) -> list[tuple[str, int]]:
+    """Operations with a TTL alternate, so that each runs while the keys of earlier rounds are purged."""
+    if set(ops) <= set(TTL_OPS):
+        return [(op, number) for number in range(rounds) for op in ops]
+    return [(op, number) for op in ops for number in range(rounds)]
 
 
 @contextlib.contextmanager
 def by_own_client(store: Any) -> Iterator[Any]:
     if isinstance(store, Kvorum3):
-        with java_client(store, store.nodes, compile_client(store.options.jar, store.stage.directory("client"))) as subject:
+        with java_client(store, store.nodes, compile_client(store.options.jar, store.stage.directory(f"{store.prefix}client"))) as subject:
             subject.name = store.name
             yield subject
     elif isinstance(store, Cassandra3):
