@@ -124,9 +124,7 @@ public final class Attributes {
         if (isEmpty()) {
             return of(value);
         }
-        SortedMap<String, String> texts = texts();
-        texts.putAll(of(value).texts());
-        return of(texts);
+        return value.isJson() ? with(Attribute.JSON, "true") : this;
     }
 
     /** Whether the value beside them is a JSON document. */
@@ -227,24 +225,33 @@ public final class Attributes {
 
     /** These and this one, instead of what was said there before. */
     public Attributes with(Attribute attribute, String text) {
-        if (isEmpty() || isOnly(attribute)) {
-            requireText(attribute.field(), text);
-            return new Attributes(
-                    (",\"" + attribute.field() + "\":\"" + text + '"').getBytes(StandardCharsets.US_ASCII));
-        }
-        SortedMap<String, String> texts = texts();
-        texts.put(attribute.field(), text);
-        return of(texts);
+        requireText(attribute.field(), text);
+        return replacing(attribute, ",\"" + attribute.field() + "\":\"" + text + '"');
     }
 
     /** These without this one. */
     public Attributes without(Attribute attribute) {
-        if (textOf(attribute.fieldBytes(), fields, 0, fields.length) < 0) {
-            return this;
+        return textOf(attribute.fieldBytes(), fields, 0, fields.length) < 0 ? this : replacing(attribute, "");
+    }
+
+    /** These with this field in the place where the attribute stands, or would stand. */
+    private Attributes replacing(Attribute attribute, String field) {
+        byte[] name = attribute.fieldBytes();
+        int from = 0;
+        int to = 0;
+        while (to < fields.length) {
+            int nameEnd = ByteScan.plainEnd(fields, to + 2, fields.length);
+            int order = Arrays.compare(fields, to + 2, nameEnd, name, 0, name.length);
+            if (order > 0) {
+                break;
+            }
+            to = ByteScan.plainEnd(fields, nameEnd + 3, fields.length) + 1;
+            from = order < 0 ? to : from;
         }
-        SortedMap<String, String> texts = texts();
-        texts.remove(attribute.field());
-        return of(texts);
+        byte[] changed = Arrays.copyOf(fields, from + field.length() + fields.length - to);
+        System.arraycopy(field.getBytes(StandardCharsets.US_ASCII), 0, changed, from, field.length());
+        System.arraycopy(fields, to, changed, from + field.length(), fields.length - to);
+        return changed.length == 0 ? NONE : new Attributes(changed);
     }
 
     private boolean isOnly(Attribute attribute) {

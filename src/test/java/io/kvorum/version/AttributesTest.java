@@ -3,6 +3,9 @@ package io.kvorum.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,21 @@ class AttributesTest {
         assertThat(attributes.texts()).isEqualTo(texts);
         assertThat(Attributes.NONE.texts()).isEmpty();
         assertThat(Attributes.of(Map.of())).isSameAs(Attributes.NONE);
+    }
+
+    @Test
+    void one_is_set_or_removed_as_in_a_sorted_map() {
+        List<String> names = List.of("a", "expire", "expires", "expiresAt", "round");
+        for (int subset = 0; subset < 1 << names.size(); subset++) {
+            Map<String, String> texts = new HashMap<>();
+            BitSet.valueOf(new long[] {subset}).stream().forEach(i -> texts.put(names.get(i), ",".repeat(i)));
+            Attributes before = Attributes.of(texts);
+
+            texts.put("expires", "7");
+            assertThat(before.with(Attribute.EXPIRES, "7")).isEqualTo(Attributes.of(texts));
+            texts.remove("expires");
+            assertThat(before.without(Attribute.EXPIRES)).isEqualTo(Attributes.of(texts));
+        }
     }
 
     @ParameterizedTest
