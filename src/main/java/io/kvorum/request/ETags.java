@@ -22,6 +22,7 @@ public record ETags(List<String> tags) {
 
     private static final String STAR = "*";
     private static final int MOST_TAGS = 64;
+    private static final int LONGEST_TAG = 128;
     private static final int MOST_SHOWN = 200;
 
     /** One element of a list with the commas around it. The tag is group 1 if it has quotes, else group 2. */
@@ -68,6 +69,11 @@ public record ETags(List<String> tags) {
         if (text.equals(STAR)) {
             return ANY;
         }
+        boolean inQuotes = text.length() > 2 && text.startsWith("\"") && text.endsWith("\"");
+        String only = inQuotes ? text.substring(1, text.length() - 1) : text;
+        if (isUsual(only)) {
+            return new ETags(List.of(only));
+        }
         List<String> tags = new ArrayList<>(1);
         Matcher element = ELEMENT.matcher(text);
         do {
@@ -93,6 +99,18 @@ public record ETags(List<String> tags) {
             throw malformed(name, text);
         }
         return ANY;
+    }
+
+    /** Whether it is one tag as nodes make them. Each compare-and-set reads that several times, and the patterns are slow. */
+    private static boolean isUsual(String tag) {
+        int colon = tag.indexOf(':');
+        boolean usual = colon > 0 && colon < tag.length() - 1 && tag.length() <= LONGEST_TAG;
+        for (int i = 0; usual && i < tag.length(); i++) {
+            char c = tag.charAt(i);
+            boolean ofName = (c >= 'a' && c <= 'z') || c == '@' || c == '-' || c == '.';
+            usual = i == colon || (c >= '0' && c <= '9') || (i < colon && ofName);
+        }
+        return usual;
     }
 
     private static KvorumException malformed(String name, String text) {

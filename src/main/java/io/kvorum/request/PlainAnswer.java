@@ -1,6 +1,7 @@
 package io.kvorum.request;
 
 import io.kvorum.version.Expiry;
+import io.kvorum.version.ExpiryText;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.PlainJson;
 import io.kvorum.version.Sibling;
@@ -9,12 +10,13 @@ import io.kvorum.version.Versioned;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes the usual answer of {@link AnswerJson} without a generator: one value that lasts, and no text that needs an escape. */
+/** Writes the usual answer of {@link AnswerJson} without a generator: one value, and no text that needs an escape. */
 final class PlainAnswer {
     private static final int LONGEST_VALUE = 4_096;
     private static final int ENVELOPE = 256;
     private static final byte[] KEY = ascii("{\"key\":\"");
     private static final byte[] VALUE = ascii("\",\"value\":\"");
+    private static final byte[] EXPIRES = ascii("\",\"expires\":\"");
     private static final byte[] CLOCK = ascii("\",\"clock\":{");
     private static final byte[] TIMESTAMP = ascii("},\"timestamp\":\"");
     private static final byte[] CONTEXT = ascii("\",\"context\":\"");
@@ -38,7 +40,7 @@ final class PlainAnswer {
             String etagOrNull,
             byte[] evidence) {
         Sibling only = state.last();
-        if (state.siblings().size() != 1 || only.isTombstone() || only.expiresMillis() != Expiry.NEVER_MILLIS) {
+        if (state.siblings().size() != 1 || only.isTombstone()) {
             return null;
         }
         Value value = only.value();
@@ -52,6 +54,11 @@ final class PlainAnswer {
         if (showsValue) {
             json.put(VALUE);
             json.putText(value.bytes());
+        }
+        long expires = only.expiresMillis();
+        if (expires != Expiry.NEVER_MILLIS) {
+            json.put(EXPIRES);
+            json.putText(ExpiryText.moment(expires));
         }
         json.put(CLOCK);
         json.putClock(state.context());

@@ -25,6 +25,13 @@ public final class ExpiryText {
     private static final DateTimeFormatter MOMENT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
+    /** The writes of a batch mostly have the same TTL and end in the same millisecond. Threads that race only repeat the work. */
+    private static volatile Spelt lastTtl = new Spelt("1s", 1_000);
+
+    private static volatile Spelt lastMoment = new Spelt(MOMENT.format(Instant.EPOCH), 0);
+
+    private record Spelt(String text, long millis) {}
+
     private ExpiryText() {}
 
     /**
@@ -38,6 +45,10 @@ public final class ExpiryText {
     }
 
     private static Expiry ttl(String name, String text, String expected) {
+        Spelt last = lastTtl;
+        if (last.text().equals(text)) {
+            return Expiry.after(last.millis());
+        }
         if (text.strip().equalsIgnoreCase(NONE)) {
             return Expiry.NEVER;
         }
@@ -51,6 +62,7 @@ public final class ExpiryText {
             throw invalid("\"" + name + "\" must be at most " + TimeUnit.MILLISECONDS.toDays(LONGEST_MILLIS)
                     + "d, found \"" + text + "\"; without it a value lasts");
         }
+        lastTtl = new Spelt(text, millis);
         return Expiry.after(millis);
     }
 
@@ -93,7 +105,12 @@ public final class ExpiryText {
 
     /** A moment in milliseconds since 1970, as answers show it. */
     public static String moment(long millis) {
-        return MOMENT.format(Instant.ofEpochMilli(millis));
+        Spelt last = lastMoment;
+        if (last.millis() != millis) {
+            last = new Spelt(MOMENT.format(Instant.ofEpochMilli(millis)), millis);
+            lastMoment = last;
+        }
+        return last.text();
     }
 
     private static KvorumException invalid(String detail) {
