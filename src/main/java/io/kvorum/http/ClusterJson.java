@@ -12,6 +12,7 @@ import io.kvorum.ring.Token;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The cluster as JSON. */
 final class ClusterJson {
@@ -71,14 +72,18 @@ final class ClusterJson {
         });
     }
 
-    /** {@code {"ranges"}}: the keys of which this node is a replica. A node that is no member has none. */
+    /** {@code {"ranges","first"}}: the keys of which this node is a replica, and the first one. A node that is no member has none. */
     static byte[] ranges(ClusterView view) {
-        KeyRanges held = view.members().stream()
+        Optional<String> self = view.members().stream()
                 .filter(MemberView::self)
-                .map(self -> view.ring().rangesOf(self.member().id()))
-                .findAny()
-                .orElse(KeyRanges.NONE);
-        return JsonBytes.line(json -> json.writeStringField("ranges", held.toString()));
+                .map(own -> own.member().id())
+                .findAny();
+        KeyRanges held = self.map(view.ring()::rangesOf).orElse(KeyRanges.NONE);
+        KeyRanges first = self.map(view.ring()::firstRangesOf).orElse(KeyRanges.NONE);
+        return JsonBytes.line(json -> {
+            json.writeStringField("ranges", held.toString());
+            json.writeStringField("first", first.toString());
+        });
     }
 
     /** {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}}, most preferred first. */

@@ -91,6 +91,11 @@ public final class Ring {
         return KeyRanges.of(this, node, placement.n());
     }
 
+    /** The keys of which the node is the first replica. */
+    public KeyRanges firstRangesOf(String node) {
+        return KeyRanges.of(this, node, 1);
+    }
+
     /**
      * The first {@code n} nodes that the key prefers; all nodes when there are fewer.
      *

@@ -215,7 +215,10 @@ class ClusterRoutesTest {
 
     @Test
     void a_member_of_a_small_cluster_has_all_ranges() {
-        assertThat(api.send("GET", "/cluster/ranges").text()).isEqualTo("{\"ranges\":\"0-4294967296\"}\n");
+        JsonObject told = new JsonObject(api.send("GET", "/cluster/ranges").text());
+
+        assertThat(told.getString("ranges")).isEqualTo("0-4294967296");
+        assertThat(KeyRanges.parse(told.getString("first"))).isNotIn(KeyRanges.NONE, KeyRanges.ALL);
     }
 
     @Test
