@@ -9,6 +9,7 @@ import io.kvorum.config.LimitsConfig;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.VoterCalls;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
@@ -26,6 +27,7 @@ import io.kvorum.version.Dot;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +84,11 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public Future<Vote> vote(String node, Step step, long deadlineNanos) {
         return replicas.vote(node, step, deadlineNanos);
+    }
+
+    @Override
+    public Future<Boolean> understands(String node, Step probe) {
+        return ask(node, PeerCalls.VOTE, List.of(probe)).otherwiseEmpty().map(Objects::nonNull);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.request.RequestRules;
+import io.kvorum.version.Base;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
@@ -30,11 +31,14 @@ import java.util.Map;
  * <pre>{"list":"…","key":"hello"}                                   looks
  * {"list":"…","key":"hello","promise":"1763846033123.00000"}   reserves; "turn":"borrow" asks for the key's turn too
  * {"list":"…"}                                                 writes the record
+ * {"list":"…","afterValue":"1763846033120.00000"}              reserves and writes, see {@link Base}; or "afterNone"
  *
  * {"clock":"1763846033124"}                yes, with the record that the node held
  * {"clock":"1763846033124","floor":"…"}    the same to a reservation, from a node that has a promise floor
  * {"later":"1763846033125.00000"}          the round is too old
  * {"ok":false,"code":"…","detail":"…"}     the node cannot vote</pre>
+ *
+ * <p>Builds before 0.4.0 refuse a whole call in which a step names a base.
  */
 public final class VoteCodec {
     private static final int HEAD_WITHOUT_KEY = 160;
@@ -44,10 +48,24 @@ public final class VoteCodec {
     static final int MAX_HEAD = HEAD_WITHOUT_KEY + ESCAPED * RequestRules.LONGEST_KEY;
 
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
+    private static final String AFTER_VALUE = "afterValue";
+    private static final String AFTER_NONE = "afterNone";
     private static final JsonShape STEP = new JsonShape(
             "The step",
             "{\"list\": \"…\", \"key\": \"…\"}",
-            Map.of("list", Kind.TEXT, "key", Kind.TEXT, "promise", Kind.TEXT, "turn", Kind.TEXT));
+            Map.of(
+                    "list",
+                    Kind.TEXT,
+                    "key",
+                    Kind.TEXT,
+                    "promise",
+                    Kind.TEXT,
+                    "turn",
+                    Kind.TEXT,
+                    AFTER_VALUE,
+                    Kind.TEXT,
+                    AFTER_NONE,
+                    Kind.TEXT));
     private static final JsonShape VOTE = new JsonShape(
             "The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "floor", Kind.TEXT, "later", Kind.TEXT));
 
@@ -66,6 +84,10 @@ public final class VoteCodec {
         ByteArrayOutputStream body = new ByteArrayOutputStream(2 * HEAD_WITHOUT_KEY * steps.size());
         for (Step step : steps) {
             add(body, "{\"list\":\"" + step.list() + (step.borrowsTurn() ? "\",\"turn\":\"borrow" : ""));
+            Base base = step.base();
+            if (base != null) {
+                add(body, "\",\"" + (base.hasValue() ? AFTER_VALUE : AFTER_NONE) + "\":\"" + base.round());
+            }
             if (step.record() == null) {
                 add(body, "\",\"key\":\"");
                 body.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(step.key()));
@@ -117,7 +139,11 @@ public final class VoteCodec {
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
                 "a round writes one sibling, with the timestamp of its promise");
-        return Step.write(list, record);
+        boolean hasValue = head.has(AFTER_VALUE);
+        String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
+        return after == null
+                ? Step.write(list, record)
+                : Step.combined(list, record, new Base(HybridTimestamp.parse(after), hasValue));
     }
 
     /** The answer's body. */

@@ -283,6 +283,9 @@ public final class StorageEngine {
         if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
             return new PendingVote(Vote.overtakenBy(before.latest()), 0);
         }
+        if (step.isCombined() && !Acceptor.mayCombine(before, written, step.base(), wallMillis)) {
+            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
+        }
         long floor = promiseFloor.millis();
         if (Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)) {
             return new PendingVote(Vote.overtakenBy(HybridTimestamp.ofMillis(floor + 1)), 0);

@@ -17,6 +17,11 @@ public final class Acceptor {
         return keepsPromise(held, written.last()) && !held.isLaterThan(written);
     }
 
+    /** Whether the replica may promise a round and accept its write in one step: its answer to the promise would have changed nothing. */
+    public static boolean mayCombine(Versioned held, Versioned written, Base base, long wallMillis) {
+        return mayPromise(held, written.promised()) && base.equals(Base.of(held, wallMillis));
+    }
+
     /** The state of a reserved key after a record came outside of a round. Its promise is taken over in any case. */
     public static Versioned afterCopy(Versioned held, Versioned copy) {
         // The context of an older plain write stays out: its coordinator tries again in a round, unless its dot is

@@ -9,6 +9,7 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.testing.Versions;
+import io.kvorum.version.Base;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -25,10 +26,18 @@ class VoteFuzzTest {
     private static final Record PLAIN = Versions.first(KEY, "node1@1", 5, "value");
     private static final Record WRITTEN =
             Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
-    private static final List<Step> STEPS =
-            List.of(Step.look("0.1", KEY), Step.reserve("0.1", KEY, ROUND).borrowingTurn(), Step.write("0.1", WRITTEN));
-    private static final List<Vote> VOTES =
-            List.of(Vote.yes(WRITTEN, 7), Vote.overtakenBy(ROUND), Vote.promised(null, 8, 5));
+    private static final List<Step> STEPS = List.of(
+            Step.look("0.1", KEY),
+            Step.reserve("0.1", KEY, ROUND).borrowingTurn(),
+            Step.write("0.1", WRITTEN),
+            Step.combined("0.1", WRITTEN, Base.NONE),
+            Step.combined("0.1", WRITTEN, new Base(ROUND, true)));
+    private static final List<Vote> VOTES = List.of(
+            Vote.yes(WRITTEN, 7),
+            Vote.overtakenBy(ROUND),
+            Vote.promised(null, 8, 5),
+            Vote.yes(null, 9),
+            Vote.overtakenBy(HybridTimestamp.ZERO));
 
     @Test
     void steps_are_read_as_written_and_write_only_what_a_round_may() throws InterruptedException {

@@ -12,6 +12,7 @@ final class RoundMutants {
     private static final String PURGE = "replication/repair/TombstonePurge.java";
     private static final String QUEUES = "replication/paxos/KeyQueues.java";
     private static final String SHARED = "replication.paxos.SharedRoundsTest";
+    private static final String COMBINED = "sim.CombinedRoundSchedulesTest";
     private static final String SCHEDULES = "sim.RoundSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
@@ -111,6 +112,16 @@ final class RoundMutants {
                     .caughtByTest(
                             SCHEDULES + "#replicas_that_differ_in_a_timestamp_alone_come_together_without_reads",
                             "nobody must read the key"),
+            Mutant.of("combined-step-ignores-base", "A replica accepts a combined step whatever it holds.")
+                    .in(ACCEPTOR, " && base.equals(Base.of(held, wallMillis))", "")
+                    .caughtByTest(
+                            COMBINED + "#home_that_missed_a_write_does_not_replace_it",
+                            "a healthy home must miss a write"),
+            Mutant.of("combined-step-is-hinted", "A combined step that fails is delivered later as a hint.")
+                    .in(COORDINATION, " && !step.isCombined()", "")
+                    .caughtByTest(
+                            COMBINED + "#combined_step_that_fails_leaves_no_hint",
+                            "the home must miss a write, and then reach nobody"),
             Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
                     .in(
                             QUEUES,

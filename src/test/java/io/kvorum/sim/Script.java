@@ -47,12 +47,15 @@ final class Script {
     enum Calls {
         /** The second step of a round. */
         WRITES("/internal/vote", "\"siblings\""),
+        /** Combined steps, and the probes for them. */
+        COMBINED("/internal/vote", "\"after"),
         /** Plain writes, redelivery and repair. */
         COPIES("/internal/replicate", ""),
         /** The second step of the purge. */
         REMOVALS("/internal/purge", ""),
         /** The second step of the purge of reserved keys. */
         RESERVED_REMOVALS("/internal/purge-reserved", "\"remove\":true"),
+        VOTES("/internal/vote", ""),
         ALL("/internal/(vote|replicate)", "");
 
         private final String path;
@@ -110,11 +113,16 @@ final class Script {
     }
 
     Script() {
+        this(Tuning.NONE);
+    }
+
+    Script(Tuning tuning) {
         cluster = new SimCluster(
                 SimSettings.of(NODES).purging(),
                 Collections.nCopies(NODES, SimBuild.TODAY),
                 1,
                 Boolean.getBoolean("script.log") ? System.out::println : null);
+        cluster.tune(tuning);
         client = new RegisterClient(cluster, new Random(1));
         cluster.network().holdBy(this::holds);
         cluster.nodes().forEach(SimNode::start);

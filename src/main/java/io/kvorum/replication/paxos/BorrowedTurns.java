@@ -9,6 +9,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -95,7 +96,9 @@ final class BorrowedTurns {
         boolean busy = ports.clock().wallMillis() - own.promised().millis() < BUSY_MILLIS;
         List<String> lenders = write.forwarded() ? List.of() : answering(replicasAhead(write.key()), busy);
         if (lenders.isEmpty()) {
-            return rounds(write).run(write.above(), !changes);
+            return changes && !ReservedKeys.holdsPlainWrite(own)
+                    ? rounds(write).runCombining(write.above())
+                    : rounds(write).run(write.above(), !changes);
         }
         if (changes) {
             return inTurn(write, lenders, busy);

@@ -223,6 +223,11 @@ public final class KeyQueues {
         return waiting.containsKey(key);
     }
 
+    /** Of how many keys some request has the turn. */
+    int busyKeys() {
+        return waiting.size();
+    }
+
     private <T> Future<T> inTurnOrShared(
             String key, long deadlineNanos, Sharing sharing, Work<T> work, Function<ReadAnswer, Future<T>> shared) {
         return turn(key, deadlineNanos, sharing)

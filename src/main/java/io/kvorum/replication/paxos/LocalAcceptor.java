@@ -29,18 +29,28 @@ final class LocalAcceptor {
         // A step ends only the loan that it found. The turn may be lent anew while the disk works.
         List<LentTurns.Loan> loans = new ArrayList<>(steps.size());
         List<Step> allowed = new ArrayList<>(steps.size());
+        boolean combines = false;
         for (Step step : steps) {
             KvorumException refusal = voters.refusal(step.list(), step.key());
             if (refusal == null && step.borrowsTurn() && !lent.lendIfIdle(step.key())) {
                 refusal = new KvorumException(FailureCode.OVERLOADED, "Another request has the key's turn");
             }
+            if (refusal == null && step.isCombined() && !voters.canKeepList()) {
+                refusal = new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The voters are changing: try again");
+            }
             refusals.add(refusal);
             loans.add(refusal != null && step.borrowsTurn() ? null : lent.of(step.key()));
             if (refusal == null) {
                 allowed.add(step);
+                combines |= step.isCombined();
             }
         }
-        return storage.apply(allowed).map(taken -> {
+        Future<List<Vote>> stored = storage.apply(allowed);
+        if (combines) {
+            // Withdrawing the vote afterwards would not do: the write would stay, without a majority's promise.
+            voters.keepListDuring(stored);
+        }
+        return stored.map(taken -> {
             List<Vote> votes = new ArrayList<>(steps.size());
             int next = 0;
             for (int i = 0; i < steps.size(); i++) {

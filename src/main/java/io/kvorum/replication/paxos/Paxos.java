@@ -56,8 +56,9 @@ public final class Paxos implements Subsystem, TopologyListener {
         HybridClock time =
                 new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
         Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, host.entropy());
+        Combining combining = new Combining(settings, ports, rounds, queues);
         RoundCoordination.Shared shared = new RoundCoordination.Shared(
-                settings, ports, rounds, members, gate, acceptor, queues, hints, time, pauses);
+                settings, ports, rounds, members, gate, acceptor, queues, combining, hints, time, pauses);
         borrowed = new BorrowedTurns(shared, layout, silence);
         proposer = new Proposer(shared, layout, largeReads, silence, borrowed);
     }

@@ -20,6 +20,7 @@ import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Base;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** One request that goes by rounds: its steps and their retries, until the deadline. */
@@ -71,6 +73,7 @@ final class RoundCoordination {
             VoteGate voters,
             LocalAcceptor acceptor,
             KeyQueues queues,
+            Combining combining,
             Hints hints,
             HybridClock time,
             Backoff pauses) {
@@ -127,6 +130,20 @@ final class RoundCoordination {
     Future<ReadAnswer> runInTurnOf(String home, HybridTimestamp above) {
         lender = home;
         return run(above, false);
+    }
+
+    /** As {@link #run}, for a write that will probably change the key. Its first round takes one round trip if {@link Combining} agrees. */
+    Future<ReadAnswer> runCombining(HybridTimestamp above) {
+        floor = above;
+        return start(() -> {
+            if (failedRounds == 0
+                    && !proposal.mayBeWritten()
+                    && shared.combining().suits(key, electorate)) {
+                reserveHere();
+            } else {
+                reserve();
+            }
+        });
     }
 
     private Future<ReadAnswer> start(Runnable first) {
@@ -216,35 +233,110 @@ final class RoundCoordination {
         lender = null;
         silenceCheck.cancel();
         ToIntFunction<QuorumSpec> required = proposal.standsIn(next) ? w : QuorumSpec::majority;
-        ask(Step.write(electorate.list(), Record.of(key, next)), required, this::reserve, votes -> {
-            ports.listener().roundEnded(true);
-            end(next, votes);
+        ask(
+                Step.write(electorate.list(), Record.of(key, next)),
+                required,
+                this::reserve,
+                votes -> written(next, votes));
+    }
+
+    /** This node's promise is on disk before a combined step leaves, so the promise of any other replica completes a majority. */
+    private void reserveHere() {
+        HybridTimestamp round = shared.time().tick(floor);
+        silenceCheck = ports.scheduler().after(Combining.PATIENCE_MILLIS, () -> {
+            shared.combining().pause();
+            startOver();
         });
+        Step step = Step.reserve(electorate.list(), key, round);
+        collect(new Quorum(List.of(settings.self()), 1), node -> send(node, step), own -> {
+            Base base = own.verdict() == Verdict.MET ? Base.of(own.merged(), own.nowMillis()) : null;
+            if (base != null
+                    && proposal.changes(own.merged().shownAt(own.nowMillis()).last())) {
+                writeCombined(next(own, round), base);
+            } else {
+                startOver();
+            }
+        });
+    }
+
+    /** The first yes shows that a majority has promised. Only then do this node and any replica that refused get the write as usual. */
+    private void writeCombined(Versioned next, Base base) {
+        Step write = Step.write(electorate.list(), Record.of(key, next));
+        Step combined = Step.combined(electorate.list(), write.record(), base);
+        Quorum quorum = electorate.layout().quorum(key, w);
+        Promise<Void> promised = Promise.promise();
+        List<String> waiting = new ArrayList<>();
+        Function<String, Future<Vote>> oncePromised = node -> {
+            waiting.add(node);
+            if (waiting.size() == quorum.nodes().size() && failedRounds == 0) {
+                startOver();
+            }
+            return promised.future().compose(now -> send(node, write));
+        };
+        Function<String, Future<Vote>> atOnce = node -> send(node, combined).compose(vote -> {
+            if (!vote.isYes()) {
+                return oncePromised.apply(node);
+            }
+            silenceCheck.cancel();
+            promised.tryComplete();
+            return Future.succeededFuture(vote);
+        });
+        collect(
+                quorum,
+                node -> (node.equals(settings.self()) ? oncePromised : atOnce).apply(node),
+                votes -> judge(write, votes, this::reserve, met -> written(next, met)));
+    }
+
+    /** Gives a combined round up for one of two steps. */
+    private void startOver() {
+        tally = null;
+        silenceCheck.cancel();
+        ports.listener().roundEnded(false);
+        again(this::reserve);
+    }
+
+    private void written(Versioned next, VoteTally votes) {
+        ports.listener().roundEnded(true);
+        end(next, votes);
     }
 
     private void ask(Step step, ToIntFunction<QuorumSpec> required, Runnable retry, Consumer<VoteTally> met) {
         Quorum all = electorate.layout().quorum(key, required);
         Quorum asked = lender == null ? all : new Quorum(leastMajority(), all.required());
+        if (lender != null) {
+            checkForSilence(asked.nodes(), ports.nanosIn(settings.peerTimeoutMillis()));
+        }
+        collect(
+                asked,
+                node -> send(node, node.equals(lender) ? step.borrowingTurn() : step),
+                votes -> judge(step, votes, retry, met));
+    }
+
+    /** @param counted is called after each vote, until another step has begun */
+    private void collect(Quorum asked, Function<String, Future<Vote>> voter, Consumer<VoteTally> counted) {
         VoteTally votes = new VoteTally(
                 asked, ports.clock().wallMillis(), settings.retention().maxSkewMillis());
         tally = votes;
-        long until = ports.nanosIn(settings.peerTimeoutMillis());
-        if (lender != null) {
-            checkForSilence(asked.nodes(), until);
-        }
         for (String node : asked.nodes()) {
-            shared.vote(node, node.equals(lender) ? step.borrowingTurn() : step, until)
-                    .onComplete((said, failure) -> {
-                        Vote vote = failure == null ? said : Vote.failed(failure);
-                        note(node, step, vote);
-                        if (tally == votes) {
-                            guarded(() -> {
-                                votes.count(node, vote);
-                                judge(step, votes, retry, met);
-                            });
-                        }
+            voter.apply(node).onSuccess(vote -> {
+                if (tally == votes) {
+                    guarded(() -> {
+                        votes.count(node, vote);
+                        counted.accept(votes);
                     });
+                }
+            });
         }
+    }
+
+    /** A call that fails yields a failed vote. */
+    private Future<Vote> send(String node, Step step) {
+        return shared.vote(node, step, ports.nanosIn(settings.peerTimeoutMillis()))
+                .transform((said, failure) -> {
+                    Vote vote = failure == null ? said : Vote.failed(failure);
+                    note(node, step, vote);
+                    return Future.succeededFuture(vote);
+                });
     }
 
     /** A round in a borrowed turn needs every replica that it asks. It has written nothing yet, so it can give up on a silent one. */
@@ -270,12 +362,15 @@ final class RoundCoordination {
 
     /** What matters of a vote even when it comes too late to count. */
     private void note(String node, Step step, Vote vote) {
+        shared.combining().heard(node, step, vote);
         if (vote.later() != null) {
             obstacle = node + " knows of a later round or write, at " + vote.later();
             shared.time().observe(vote.later());
         } else if (vote.failure() != null) {
             obstacle = node + " said: " + vote.failure().getMessage();
-            if (step.record() != null && ReplicaFailures.isForLater(vote.failure()) && !isAlone()) {
+            // A hint of a combined step would spread a write that no majority may have promised.
+            boolean isWrite = step.record() != null && !step.isCombined();
+            if (isWrite && ReplicaFailures.isForLater(vote.failure()) && !isAlone()) {
                 shared.hints().add(node, step.record());
             }
         }

@@ -16,6 +16,9 @@ public interface RoundPorts extends VoterPorts {
     /** Asks another replica; ends at the latest at the deadline. */
     Future<Vote> vote(String node, Step step, long deadlineNanos);
 
+    /** Sends a {@link Step#probe} in a call of its own, so that its refusal fails no other step. Yields whether it was read. */
+    Future<Boolean> understands(String node, Step probe);
+
     /** A dot that no other write has. */
     Future<Dot> mintDot(String key);
 

@@ -10,6 +10,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -127,6 +128,16 @@ public final class VoteGate {
             return watch.refuse("has no vote on the key");
         }
         return readGate.refusal(key);
+    }
+
+    /** Whether {@link #keepListDuring} is possible now. */
+    public boolean canKeepList() {
+        return watch.file().isIdle();
+    }
+
+    /** Lets this node go on to no other voter list before the work has ended. */
+    public void keepListDuring(Future<?> work) {
+        watch.file().pinDuring(work);
     }
 
     /** Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys. */

@@ -5,11 +5,14 @@ import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.cluster.VotingRights;
+import io.kvorum.failure.Invariant;
 import io.kvorum.port.Entropy;
 import io.kvorum.ring.Placement;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -25,6 +28,9 @@ final class VoterFile {
     private VoterState state;
     private boolean changing;
     private boolean failing;
+
+    /** The work that a change has to wait for. */
+    private final List<Future<?>> pins = new ArrayList<>();
 
     /** The voter that this node was when it found that it had lost data; else null. */
     private Voter lost;
@@ -93,6 +99,17 @@ final class VoterFile {
         return change.done().future();
     }
 
+    /** Puts all changes off until the work has ended. Legal only while {@link #isIdle}. */
+    void pinDuring(Future<?> work) {
+        Invariant.check(isIdle(), "a voter state at rest", () -> "a change under way");
+        pins.add(work);
+        work.onComplete(ended -> pins.remove(work));
+    }
+
+    private Future<?> unpinned() {
+        return Future.join(List.copyOf(pins)).otherwiseEmpty();
+    }
+
     private void makeChanges() {
         while (!changing && !waiting.isEmpty()) {
             Change change = waiting.remove();
@@ -101,7 +118,7 @@ final class VoterFile {
                 change.done().complete(state);
             } else {
                 changing = true;
-                save.apply(next).onComplete(saved -> ended(change, next, saved.cause()));
+                unpinned().compose(now -> save.apply(next)).onComplete(saved -> ended(change, next, saved.cause()));
             }
         }
     }

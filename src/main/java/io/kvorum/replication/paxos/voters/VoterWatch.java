@@ -127,6 +127,10 @@ public final class VoterWatch {
                 : ports.save(next);
     }
 
+    VoterFile file() {
+        return file;
+    }
+
     VoterState state() {
         return file.state();
     }

@@ -1,0 +1,117 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.paxos.voters.VoteGate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides whether a round sends both its steps as {@linkplain Step#combined one}. Such a round can no longer tell its client that nothing
+ * was written if the other replicas turn out to be gone. So it is for a busy home whose replicas all take writes. Used on the
+ * coordinator's loop.
+ */
+final class Combining {
+    /** A round without its two promises by then starts over in two steps, which need not wait for any one replica. */
+    static final long PATIENCE_MILLIS = 200;
+
+    /** With three replicas, the home and any other one are a majority. */
+    private static final int REPLICAS = 3;
+
+    private static final long PAUSE_MILLIS = 1_000;
+    private static final long PROBE_MILLIS = 10_000;
+
+    /** A TTL counts from the home's clock alone, so a clock that is further ahead would cut it short. */
+    private static final long MOST_AHEAD_MILLIS = 2;
+
+    private final String self;
+    private final int leastBusyKeys;
+    private final ReplicationPorts ports;
+    private final RoundPorts rounds;
+    private final KeyQueues queues;
+
+    /** The nodes that have accepted a write, and failed no step since. */
+    private final Set<String> healthy = new HashSet<>();
+
+    /** The nodes whose build knows combined steps. */
+    private final Set<String> capable = new HashSet<>();
+
+    private final Map<String, Long> nextProbeNanos = new HashMap<>();
+    private long pausedUntilNanos;
+
+    Combining(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, KeyQueues queues) {
+        this.self = settings.self();
+        this.leastBusyKeys = settings.busy().writes();
+        this.ports = ports;
+        this.rounds = rounds;
+        this.queues = queues;
+        this.pausedUntilNanos = ports.clock().nanoTime();
+        capable.add(self);
+    }
+
+    boolean suits(String key, VoteGate.Electorate electorate) {
+        List<String> nodes = electorate.nodes();
+        if (electorate.layout().isMoving()
+                || electorate.layout().spec().n() != REPLICAS
+                || nodes.size() != REPLICAS
+                || !nodes.get(0).equals(self)
+                || queues.busyKeys() < leastBusyKeys
+                || !ports.isOver(pausedUntilNanos)) {
+            return false;
+        }
+        boolean all = true;
+        for (String node : nodes) {
+            if (!healthy.contains(node)
+                    || !ports.replicas().admits(node)
+                    || ports.replicas().suspects(node)) {
+                return false;
+            }
+            if (!capable.contains(node)) {
+                probe(node, Step.probe(electorate.list(), key));
+                all = false;
+            }
+        }
+        return all;
+    }
+
+    private void probe(String node, Step probe) {
+        Long due = nextProbeNanos.get(node);
+        if (due == null || ports.isOver(due)) {
+            nextProbeNanos.put(node, ports.nanosIn(PROBE_MILLIS));
+            rounds.understands(node, probe).onSuccess(understood -> {
+                if (understood) {
+                    capable.add(node);
+                }
+            });
+        }
+    }
+
+    /** To be told every vote. */
+    void heard(String node, Step step, Vote vote) {
+        if (vote.isYes()) {
+            if (vote.clockMillis() - ports.clock().wallMillis() > MOST_AHEAD_MILLIS) {
+                healthy.remove(node);
+            } else if (step.record() != null) {
+                healthy.add(node);
+            }
+        } else if (vote.failure() != null && !step.borrowsTurn()) {
+            healthy.remove(node);
+            if (step.isCombined() && ReplicaFailures.is(vote.failure(), FailureCode.INVALID_REQUEST)) {
+                // The node was downgraded.
+                capable.remove(node);
+            }
+        }
+    }
+
+    /** A round has run out of patience, and the next ones probably would. */
+    void pause() {
+        pausedUntilNanos = ports.nanosIn(PAUSE_MILLIS);
+    }
+}
