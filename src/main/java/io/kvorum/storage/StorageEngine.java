@@ -7,7 +7,6 @@ import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.journal.Journal;
@@ -22,19 +21,13 @@ import io.kvorum.storage.table.Walk;
 import io.kvorum.version.Acceptor;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridClock;
-import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Value;
-import io.kvorum.version.VectorClock;
-import io.kvorum.version.Versioned;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -57,9 +50,8 @@ public final class StorageEngine {
     /** Null while the records are in memory. */
     private final TableGuard table;
 
-    private final RecordLimits limits;
+    private final Appender appender;
     private final boolean lostRecords;
-    private final Map<String, Appended> pending = new HashMap<>();
     private final Lists lists;
     private final SmallFiles files;
     private final PromiseFloor promiseFloor;
@@ -91,7 +83,6 @@ public final class StorageEngine {
         this.identity = recovered.identity();
         this.time = new HybridClock(ports.clock()::wallMillis, settings.maxSkewMillis());
         this.time.observe(recovered.maxTimestamp());
-        this.limits = new RecordLimits(settings, listener, ports.clock());
         this.lists = new Lists(scheduler);
         this.files = new SmallFiles(disk, background, wal::fail);
         this.promiseFloor = new PromiseFloor(files, recovered.promiseFloorMillis());
@@ -104,6 +95,13 @@ public final class StorageEngine {
                 recovered,
                 () -> new SnapshotRun(ports, settings, store, wal, listener::notice));
         this.urgentSnapshots = new UrgentSnapshots(snapshots, scheduler, listener, this::isOpen);
+        Appender.Guards guards = new Appender.Guards(
+                new RecordLimits(settings, listener, ports.clock()),
+                space,
+                table,
+                promiseFloor,
+                snapshots::memoryHeldBack);
+        this.appender = new Appender(settings, listener, store, wal, minter, time, guards);
         this.lostRecords = recovered.lostRecords();
         if (table != null) {
             table.start();
@@ -153,26 +151,7 @@ public final class StorageEngine {
     public Appended changeEnd(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry) {
         requireOpen();
-        space.require(wal.pendingBytes(), true);
-        Record held = newest(key);
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        limits.requireUnreserved(before);
-        if (before.hasReplaced(repeated)) {
-            return asItIs(pending.get(key), held);
-        }
-        limits.requireNoSkew("The value's timestamp", context.timestamp(), before, time);
-        minter.renewIfForgotten(context.clock(), listener::notice);
-        HybridTimestamp recent = HybridTimestamp.ofMillis(Math.max(0, time.millis() - 2 * settings.maxSkewMillis()));
-        boolean sameTimestamp = context.timestamp().compareTo(recent) >= 0;
-        Versioned after = before.write(
-                minter.mint(),
-                sameTimestamp ? context.timestamp() : recent,
-                context.clock(),
-                value,
-                expiry.beside(attributes.afterChange(sameTimestamp), time.millis()),
-                settings.policy());
-        limits.requireFewSiblings(key, before, after);
-        return append(Record.of(key, after), held);
+        return appender.changeEnd(key, value, attributes, repeated, context, expiry);
     }
 
     /**
@@ -188,24 +167,7 @@ public final class StorageEngine {
     public Appended write(
             String key, Value valueOrNull, ContextToken contextOrNull, Attributes attributes, Expiry expiryOrNull) {
         requireOpen();
-        space.require(wal.pendingBytes(), valueOrNull != null);
-        Record held = newest(key);
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        limits.requireUnreserved(before);
-        HybridTimestamp floor = HybridTimestamp.ZERO;
-        VectorClock covered = null;
-        if (contextOrNull != null) {
-            floor = contextOrNull.timestamp();
-            covered = contextOrNull.clock();
-            limits.requireNoSkew("The context token", floor, before, time);
-            minter.renewIfForgotten(covered, listener::notice);
-        }
-        Dot dot = minter.mint();
-        HybridTimestamp timestamp = time.tick(floor.max(before.maxTimestamp()));
-        Attributes beside = expiryOrNull == null ? attributes : expiryOrNull.beside(attributes, time.millis());
-        Versioned after = before.write(dot, timestamp, covered, valueOrNull, beside, settings.policy());
-        limits.requireFewSiblings(key, before, after);
-        return append(Record.of(key, after), held);
+        return appender.write(key, valueOrNull, contextOrNull, attributes, expiryOrNull);
     }
 
     /**
@@ -214,7 +176,8 @@ public final class StorageEngine {
      * out either: nobody is acknowledged anything for it.
      */
     public Appended receive(Record incoming) {
-        return merge(incoming, true);
+        requireOpen();
+        return appender.merge(incoming, true, identity.level());
     }
 
     /**
@@ -226,44 +189,8 @@ public final class StorageEngine {
      *     TOO_LARGE, NOT_READY; KEY_RESERVED when it must not be acknowledged, whatever was taken of it
      */
     public Appended merge(Record incoming) {
-        return merge(incoming, false);
-    }
-
-    private Appended merge(Record incoming, boolean received) {
         requireOpen();
-        limits.requireKnownForm(incoming, identity.level());
-        Appended waiting = pending.get(incoming.key());
-        Record held = waiting != null ? waiting.record() : store.get(incoming.key());
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        HybridTimestamp timestamp = incoming.versioned().latest();
-        if (!received) {
-            limits.requireNoSkewOfMember("The record", timestamp, before, time);
-        }
-        if (!received
-                && settings.policy() == ConflictPolicy.LWW
-                && Acceptor.mayUndoPurge(before, incoming.versioned(), promiseFloor.millis())) {
-            throw RecordLimits.belowFloor(promiseFloor.millis());
-        }
-        minter.renewIfForgotten(incoming.versioned().context(), listener::notice);
-        time.observe(timestamp);
-        if (received || !limits.isReserved(before)) {
-            return keep(incoming, before.merge(incoming.versioned(), settings.policy()), waiting, held);
-        }
-        Versioned after = Acceptor.afterCopy(before, incoming.versioned());
-        Appended kept = keep(incoming, after, waiting, held);
-        if (!Acceptor.acknowledges(after, incoming.versioned())) {
-            throw RecordLimits.reserved(after);
-        }
-        return kept;
-    }
-
-    private Appended keep(Record incoming, Versioned merged, Appended waiting, Record held) {
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        if (merged.equals(before)) {
-            return asItIs(waiting, held != null ? held : incoming);
-        }
-        space.require(wal.pendingBytes(), () -> RecordLimits.addsValue(before, merged));
-        return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), held);
+        return appender.merge(incoming, false, identity.level());
     }
 
     /**
@@ -274,35 +201,7 @@ public final class StorageEngine {
      */
     public PendingVote vote(Step step, long wallMillis) {
         requireOpen();
-        if (step.isLook()) {
-            return new PendingVote(Vote.yes(store.get(step.key()), wallMillis), 0);
-        }
-        Record held = newest(step.key());
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        Versioned written = step.record() == null ? null : step.record().versioned();
-        if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
-        }
-        if (step.isCombined() && !Acceptor.mayCombine(before, written, step.base(), wallMillis)) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
-        }
-        long floor = promiseFloor.millis();
-        if (Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)) {
-            return new PendingVote(Vote.overtakenBy(HybridTimestamp.ofMillis(floor + 1)), 0);
-        }
-        Versioned after =
-                written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
-        Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
-        limits.requireKnownForm(record, identity.level());
-        // A round has to exceed the floor, even one from a time when all clocks were wrong.
-        if (after.promised().millis() > floor + 1) {
-            limits.requireNoSkewOfMember("The round", after.promised(), before, time);
-        }
-        space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
-        minter.renewIfForgotten(after.context(), listener::notice);
-        long sequence = append(record, held).sequence();
-        return new PendingVote(
-                written == null ? Vote.promised(held, wallMillis, floor) : Vote.yes(null, wallMillis), sequence);
+        return appender.vote(step, wallMillis, identity.level());
     }
 
     /** See {@link PromiseFloor#raise}. */
@@ -318,27 +217,6 @@ public final class StorageEngine {
     public Dot mintDot() {
         requireOpen();
         return minter.mint();
-    }
-
-    private static Appended asItIs(Appended waiting, Record held) {
-        return waiting != null ? waiting : new Appended(held, 0);
-    }
-
-    private Record newest(String key) {
-        Appended waiting = pending.get(key);
-        return waiting != null ? waiting.record() : store.get(key);
-    }
-
-    private Appended append(Record record, Record heldOrNull) {
-        if (table != null) {
-            table.requireRoom();
-        }
-        long heapBytes =
-                limits.requireRoom(record, heldOrNull, memory, snapshots.memoryHeldBack(), wal.pendingMemory());
-        Appended appended = new Appended(record, wal.append(record, heapBytes));
-        pending.put(record.key(), appended);
-        wal.flushSoon();
-        return appended;
     }
 
     private boolean isOpen() {
@@ -377,7 +255,7 @@ public final class StorageEngine {
      * not logged, so a start after a crash may bring it back: to have it harms nobody.
      */
     public boolean remove(String key, RecordDigest digest) {
-        boolean removed = isOpen() && !pending.containsKey(key) && store.remove(key, digest);
+        boolean removed = isOpen() && !appender.isPending(key) && store.remove(key, digest);
         urgentSnapshots.storeChanged();
         return removed;
     }
@@ -504,7 +382,7 @@ public final class StorageEngine {
 
     /** Whether a write of the key is on its way to disk. */
     public boolean isPending(String key) {
-        return pending.containsKey(key);
+        return appender.isPending(key);
     }
 
     /** As {@link #snapshot}, but only when the log is long enough to be worth it, see {@link Snapshots}. */
@@ -637,16 +515,7 @@ public final class StorageEngine {
     private final class WalOwner implements Wal.Owner {
         @Override
         public void committed(Batch batch, SegmentWriter.Landed landed) {
-            store.putAll(batch.records());
-            long sequence = batch.firstSequence();
-            for (Record record : batch.records()) {
-
-                Appended waiting = pending.get(record.key());
-                if (waiting != null && waiting.sequence() == sequence) {
-                    pending.remove(record.key());
-                }
-                sequence++;
-            }
+            appender.committed(batch);
             space.landed(landed.usableBytes());
             snapshots.logged(landed.bytes());
             urgentSnapshots.storeChanged();
@@ -655,7 +524,7 @@ public final class StorageEngine {
 
         @Override
         public void dropped(DiskFullException cause) {
-            pending.clear();
+            appender.dropPending();
             // Peers may hold the dots that were just dropped. Under the same actor, the next context written here would
             // cover them, and a merge would take those values for overwritten.
             minter.renew();
@@ -665,7 +534,7 @@ public final class StorageEngine {
 
         @Override
         public void failed(Throwable cause) {
-            pending.clear();
+            appender.dropPending();
             fatal = cause;
             snapshots.stop(cause);
             listener.fatal(cause);

@@ -39,7 +39,7 @@ final class ReservedPurgeMutants {
                             "nobody must read the key"),
             Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
                     .in(
-                            ENGINE,
+                            "storage/Appender.java",
                             "Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)",
                             "floor < 0")
                     .caughtByTest(

@@ -27,7 +27,10 @@ final class StorageMutants {
                             """)
                     .caughtBySeed(35, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("repeated-record-acked-at-once", "A record that comes again does not wait for its own fsync.")
-                    .in(ENGINE, "return waiting != null ? waiting : new Appended(", "return new Appended(")
+                    .in(
+                            "storage/Appender.java",
+                            "return waiting != null ? waiting : new Appended(",
+                            "return new Appended(")
                     .caughtByTest(
                             "storage.StorageEngineTest", "no simulated crash came in just that moment before seed 400"),
             Mutant.of("new-segment-without-directory-fsync", "The name of a new segment is not made durable.")
@@ -114,7 +117,7 @@ final class StorageMutants {
                     .caughtByTest("storage.DiskTroubleTest", "a simulated disk fills too soon to take a whole record"),
             Mutant.of("reads-show-what-is-not-durable", "Reads show writes whose fsync is under way.")
                     .in(ENGINE, "        return store.find(key);", """
-                                    Record newest = newest(key);
+                                    Record newest = appender.newest(key);
                                     return newest == null
                                             ? null
                                             : new StoredRecord() {
@@ -134,7 +137,7 @@ final class StorageMutants {
                                                     return true;
                                                 }
 
-                                                public HybridTimestamp timestamp() {
+                                                public io.kvorum.version.HybridTimestamp timestamp() {
                                                     return null;
                                                 }
 
