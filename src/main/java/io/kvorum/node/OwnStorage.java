@@ -134,7 +134,9 @@ final class OwnStorage implements RepairStorage {
 
     /** See {@link StorageMessages.TakeSteps}. */
     Future<List<Vote>> take(List<Step> steps, long maxBytes) {
-        return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), RECORDS_TIMEOUT_MILLIS);
+        // The voter list stays until a combined step has ended, so the wait for one must not end before the step does.
+        long timeoutMillis = steps.stream().anyMatch(Step::isCombined) ? Integer.MAX_VALUE : RECORDS_TIMEOUT_MILLIS;
+        return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), timeoutMillis);
     }
 
     /** Has the storage mint under another actor. No write is minted before that has taken effect. */

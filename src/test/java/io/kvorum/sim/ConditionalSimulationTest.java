@@ -31,6 +31,7 @@ class ConditionalSimulationTest {
                 Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
                 run.coverage()
                         .requireAll(
+                                "combined step",
                                 "confirmed",
                                 "disk wiped",
                                 "salvaged",

@@ -425,6 +425,9 @@ final class SimCluster implements SimWire.WireSpy {
         if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());
         }
+        if (call.path().equals("/internal/vote") && call.body().toString().contains("\"afterValue\"")) {
+            coverage.count("combined step");
+        }
         if (call.path().equals("/internal/purge-reserved")) {
             coverage.count(
                     call.body().toString().contains("\"remove\":true")
