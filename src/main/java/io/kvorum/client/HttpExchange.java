@@ -5,16 +5,13 @@ import io.kvorum.port.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * One request on its way from endpoint to endpoint, on one context.
@@ -170,20 +167,13 @@ final class HttpExchange<T> {
         }
     }
 
-    /**
-     * Sends the current attempt as a request of its own. The result completes when that has ended.
-     *
-     * @param connectMillis limits the wait for a free connection too; opening one has the client's own shorter limit
-     */
+    /** Sends the current attempt as a request of its own. The result completes when that has ended. */
     private Future<?> send(long share, long connectMillis) {
         int current = attempt;
-        Function<RequestOptions, Future<HttpClientRequest>> connect = options -> (waitEndsNanos == null
-                        ? transport.request(endpoint, options)
-                        : transport.longRequest(endpoint, options))
-                .compose(request -> connected(current, share, request));
+        Long waitMillis = waitEndsNanos == null ? null : remainingWaitMillis();
         try {
-            RequestOptions options = requestOptions(share).setConnectTimeout(connectMillis);
-            return (request().isHot() ? byCoreClient(connect, options) : byWebClient(connect, options))
+            return new SingleRequest(transport, endpoint, request(), requestId, waitMillis)
+                    .send(nodeDeadline(share), connectMillis, request -> connected(current, share, request))
                     .onComplete(
                             answer -> ifCurrent(current, () -> answered(answer)),
                             failure -> ifCurrent(current, () -> failed(failure)));
@@ -199,15 +189,6 @@ final class HttpExchange<T> {
             made = call.maker().get();
         }
         return made;
-    }
-
-    private RequestOptions requestOptions(long share) {
-        HttpCall<T> request = request();
-        String uri = (waitEndsNanos == null ? request : request.waiting(remainingWaitMillis()))
-                .uri(endpoint, nodeDeadline(share));
-        RequestOptions options = transport.requestOptions(endpoint, request.method(), uri, requestId);
-        request.headers().forEach(options::putHeader);
-        return options;
     }
 
     /** Null for the node's default. */
@@ -246,21 +227,6 @@ final class HttpExchange<T> {
                     millis,
                     () -> ifCurrent(number, () -> failed(new IOException(missing + " within " + millis + " ms"))));
         }
-    }
-
-    private Future<HttpCall.Answer> byCoreClient(
-            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
-        Buffer body = request().body();
-        return connect.apply(options).compose(request -> (body == null ? request.send() : request.send(body))
-                .compose(response -> transport.wholeAnswer(response, requestId)));
-    }
-
-    private Future<HttpCall.Answer> byWebClient(
-            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions options) {
-        return transport
-                .byWebClient(connect, options, request().body())
-                .map(response ->
-                        HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId));
     }
 
     private void answered(HttpCall.Answer answer) {
