@@ -5,6 +5,7 @@ import io.kvorum.port.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClientRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +63,8 @@ final class HttpExchange<T> {
     private int attempt;
     /** The last refusal by a node, which says more than that another one could not be reached. */
     private KvClientException refusal;
+
+    private boolean foundQueueFull;
 
     /** The last handshake that failed. */
     private Throwable handshake;
@@ -132,7 +135,11 @@ final class HttpExchange<T> {
         attemptNanos = HttpTransport.nanoTime();
         endpoint = left.poll();
         if (endpoint == null) {
-            fail(refusal != null ? refusal : unavailable("No endpoint could take the request: "));
+            giveUp();
+            return;
+        }
+        if (ofKey == null && waitEndsNanos == null && transport.isPoolFull(endpoint)) {
+            queueFull();
             return;
         }
         if (!transport.endpoints().isInTrouble(endpoint)) {
@@ -145,6 +152,16 @@ final class HttpExchange<T> {
                 .onComplete(
                         heard -> ifCurrent(current, this::connect),
                         failure -> ifCurrent(current, () -> unreachable(failure)));
+    }
+
+    private void giveUp() {
+        KvClientException failure = refusal != null ? refusal : unavailable("No endpoint could take the request: ");
+        if (!foundQueueFull) {
+            fail(failure);
+            return;
+        }
+        finish();
+        timers.after(Math.min(transport.refusalDelay().nextMillis(), remainingMillis()), () -> promise.fail(failure));
     }
 
     /** Milliseconds that the endpoint may take, so that as much is left for each of the others. */
@@ -275,6 +292,10 @@ final class HttpExchange<T> {
 
     /** Nothing was sent. */
     private void unreachable(Throwable failure) {
+        if (failure instanceof ConnectionPoolTooBusyException) {
+            queueFull();
+            return;
+        }
         attemptTimer.cancel();
         transport.endpoints().failed(endpoint, attemptNanos);
         if (Handshakes.failed(failure)) {
@@ -283,6 +304,15 @@ final class HttpExchange<T> {
         } else {
             troubles.add(endpoint + ": " + reason(failure));
         }
+        next();
+    }
+
+    /** The client's own limit says nothing against the endpoint, and a probe of its health would only take a place in the queue. */
+    private void queueFull() {
+        attemptTimer.cancel();
+        foundQueueFull = true;
+        troubles.add(endpoint + ": " + transport.options().waitQueue()
+                + " calls wait already, and waitQueue allows no more");
         next();
     }
 
@@ -325,9 +355,19 @@ final class HttpExchange<T> {
     }
 
     private KvClientException unavailable(String sentence) {
-        return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, sentence + String.join("; ", troubles))
-                .from(requestId)
-                .because(handshake));
+        return new UnavailableException(
+                Failure.of(FailureCode.UNAVAILABLE, sentence + String.join("; ", troubles) + advice())
+                        .from(requestId)
+                        .because(handshake));
+    }
+
+    private String advice() {
+        if (!foundQueueFull) {
+            return "";
+        }
+        return transport.options().batching()
+                ? ". Make fewer calls at once, or raise waitQueue"
+                : ". Turn on batching in KvClientOptions, make fewer calls at once, or raise waitQueue";
     }
 
     private KvClientException unknown(String what, Throwable cause) {
@@ -419,6 +459,11 @@ final class HttpExchange<T> {
         public void sent(String batchId, Runnable abandon) {
             requestId = batchId;
             markSent(share, abandon);
+        }
+
+        @Override
+        public void queueFull() {
+            ifCurrent(number, HttpExchange.this::queueFull);
         }
 
         @Override

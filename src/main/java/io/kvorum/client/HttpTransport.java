@@ -28,10 +28,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -65,6 +68,10 @@ final class HttpTransport {
     private final OldAddressCheck oldAddresses;
     private final Endpoints endpoints;
     private final Authorization authorization;
+    private final RefusalDelay refusalDelay = new RefusalDelay(HttpTransport::nanoTime);
+
+    /** The single requests in each endpoint's pool, with a connection or waiting for one. */
+    private final Map<Endpoint, AtomicInteger> pooled = new ConcurrentHashMap<>();
 
     /** Null when all calls prefer the first endpoint. */
     private final KeyRouting routing;
@@ -258,7 +265,7 @@ final class HttpTransport {
      * @return fails when no connection comes, or no answer, within so many milliseconds each
      */
     Future<Void> hear(Endpoint endpoint, long millis) {
-        return hear(connector::request, endpoint, millis).mapEmpty();
+        return countPooled(endpoint, hear(connector::request, endpoint, millis)).mapEmpty();
     }
 
     /** As {@link #hear}, on a connection that no other request waits for. */
@@ -385,6 +392,23 @@ final class HttpTransport {
 
     Authorization authorization() {
         return authorization;
+    }
+
+    /** Counts a request until it ends. */
+    <T> Future<T> countPooled(Endpoint endpoint, Future<T> request) {
+        AtomicInteger count = pooled.computeIfAbsent(endpoint, first -> new AtomicInteger());
+        count.incrementAndGet();
+        return request.andThen(ended -> count.decrementAndGet());
+    }
+
+    /** The pool would say so too, but only to a request that was built, and with a stack trace. */
+    boolean isPoolFull(Endpoint endpoint) {
+        AtomicInteger count = pooled.get(endpoint);
+        return count != null && count.get() - options.connections() >= options.waitQueue();
+    }
+
+    RefusalDelay refusalDelay() {
+        return refusalDelay;
     }
 
     Endpoints endpoints() {

@@ -2,7 +2,6 @@ package io.kvorum.client;
 
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -92,6 +91,9 @@ final class Outbox {
          */
         void sent(String requestId, Runnable abandon);
 
+        /** It was not taken, because too many calls wait already. */
+        void queueFull();
+
         /** Its batch was refused before any item began, so it waits again. */
         void returned();
 
@@ -116,7 +118,7 @@ final class Outbox {
 
     void add(Call call) {
         if (first() != null && waiting.size() >= transport.options().waitQueue()) {
-            call.failed(new IOException(waiting.size() + " calls wait already, and waitQueue allows no more"));
+            call.queueFull();
             return;
         }
         waiting.add(call);

@@ -27,6 +27,12 @@ record SingleRequest(HttpTransport transport, Endpoint endpoint, HttpCall<?> cal
                 .requestOptions(endpoint, call.method(), uri, requestId)
                 .setConnectTimeout(connectMillis);
         call.headers().forEach(options::putHeader);
+        Future<HttpCall.Answer> answer = send(options, connected);
+        return waitMillis == null ? transport.countPooled(endpoint, answer) : answer;
+    }
+
+    private Future<HttpCall.Answer> send(
+            RequestOptions options, Function<HttpClientRequest, Future<HttpClientRequest>> connected) {
         Buffer body = call.body();
         if (call.isHot()) {
             return connect(options)
