@@ -1,10 +1,11 @@
 package io.kvorum.protocol;
 
-import io.kvorum.json.JsonBytes;
 import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.WholeNumber;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
@@ -14,11 +15,16 @@ import java.util.OptionalLong;
 public final class PingCodec {
     private static final String CLOCK = "clockMillis";
 
+    /** Pings are most of an idle node's work, so the usual answer is written and read without the JSON library. */
+    private static final String HEAD = "{\"" + CLOCK + "\":";
+
+    private static final String TAIL = "}\n";
+
     private PingCodec() {}
 
     /** The answer's body. */
     public static byte[] encode(long wallMillis) {
-        return JsonBytes.line(json -> json.writeNumberField(CLOCK, wallMillis));
+        return (HEAD + wallMillis + TAIL).getBytes(StandardCharsets.US_ASCII);
     }
 
     /**
@@ -29,6 +35,13 @@ public final class PingCodec {
     public static OptionalLong decode(Buffer bodyOrNull) throws MalformedRecordException {
         if (bodyOrNull == null || bodyOrNull.length() == 0) {
             return OptionalLong.empty();
+        }
+        String text = bodyOrNull.toString(StandardCharsets.US_ASCII);
+        long plain = text.startsWith(HEAD) && text.endsWith(TAIL)
+                ? WholeNumber.parse(text.substring(HEAD.length(), text.length() - TAIL.length()))
+                : -1;
+        if (plain >= 0) {
+            return OptionalLong.of(plain);
         }
         try {
             return new JsonObject(bodyOrNull).getValue(CLOCK) instanceof Number millis

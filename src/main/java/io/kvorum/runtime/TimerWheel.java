@@ -18,6 +18,9 @@ final class TimerWheel {
     /** One bit for each slot that may hold an alarm. */
     private final long[] occupied = new long[SLOTS / Long.SIZE];
 
+    /** No alarm of an occupied slot is due before this tick. Without it, an alarm for next hour would wake the owner every round. */
+    private final long[] earliest = new long[SLOTS];
+
     private long now;
 
     /** @param now the present tick */
@@ -67,6 +70,7 @@ final class TimerWheel {
         Alarm alarm = new Alarm(Math.max(tick, now + 1), task);
         int slot = slot(alarm.due);
         Alarm ring = slots[slot];
+        earliest[slot] = ring.after == ring ? alarm.due : Math.min(earliest[slot], alarm.due);
         alarm.before = ring.before;
         alarm.after = ring;
         ring.before.after = alarm;
@@ -84,7 +88,8 @@ final class TimerWheel {
      * before.
      */
     long next() {
-        for (long tick = now + 1; tick <= now + SLOTS; ) {
+        long next = Long.MAX_VALUE;
+        for (long tick = now + 1; tick <= now + SLOTS && tick < next; ) {
             int slot = slot(tick);
             long rest = occupied[slot / Long.SIZE] >>> slot;
             if (rest == 0) {
@@ -92,13 +97,12 @@ final class TimerWheel {
                 continue;
             }
             tick += Long.numberOfTrailingZeros(rest);
-            if (isEmpty(slot(tick))) {
-                tick++;
-            } else {
-                return tick;
+            if (!isEmpty(slot(tick))) {
+                next = Math.min(next, earliest[slot(tick)]);
             }
+            tick++;
         }
-        return Long.MAX_VALUE;
+        return next;
     }
 
     private boolean isEmpty(int slot) {
@@ -116,7 +120,7 @@ final class TimerWheel {
         for (long passed = now + 1; passed <= last; passed++) {
             int slot = slot(passed);
             if ((occupied[slot / Long.SIZE] & 1L << slot) != 0) {
-                takeDue(slots[slot], tick, due);
+                earliest[slot] = takeDue(slots[slot], tick, due);
             }
         }
         now = Math.max(now, tick);
@@ -124,15 +128,20 @@ final class TimerWheel {
         return due;
     }
 
-    private static void takeDue(Alarm ring, long tick, List<Alarm> due) {
+    /** Returns when the first of the remaining alarms is due. */
+    private static long takeDue(Alarm ring, long tick, List<Alarm> due) {
+        long first = Long.MAX_VALUE;
         Alarm alarm = ring.after;
         while (alarm != ring) {
             Alarm following = alarm.after;
             if (alarm.due <= tick) {
                 alarm.takeOut();
                 due.add(alarm);
+            } else {
+                first = Math.min(first, alarm.due);
             }
             alarm = following;
         }
+        return first;
     }
 }

@@ -121,4 +121,15 @@ class TimerWheelTest {
             }
         });
     }
+
+    @Test
+    void an_alarm_of_a_later_round_wakes_nobody_before_its_time() {
+        set(7 + 60 * 1_024);
+        set(7);
+        set(500);
+        advance(7);
+        assertThat(wheel.next()).isEqualTo(500);
+        advance(500);
+        assertThat(wheel.next()).isEqualTo(7 + 60 * 1_024);
+    }
 }
