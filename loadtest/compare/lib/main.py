@@ -34,8 +34,10 @@ import slow_replica
 import soak
 import spring
 import stall
+import startup
 import throughput
 import turns
+import vertx_client
 import watch
 from machine import Failure, Stage, describe
 from report import Results, progress
@@ -54,6 +56,8 @@ MODES = {
     "turns": turns,
     "client": client,
     "own-clients": own_clients,
+    "vertx-client": vertx_client,
+    "startup": startup,
     "cores": cores,
     "features": features,
     "conditional": conditional,
@@ -148,7 +152,7 @@ def parser():
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
-    add("--starts", type=positive, metavar="N", help="of turns, builds and security: no JVM compiles as the one before (default: 1)")
+    add("--starts", type=positive, metavar="N", help="of turns, builds, startup and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--overload-connections", type=positives, metavar="N,N", help="(default: 256,512,1024,2048,4096)")
@@ -163,7 +167,7 @@ def parser():
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk and engines (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and heap (default: the same jar), and own-clients")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients")
     add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory; memory: none)")
@@ -224,8 +228,8 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "heap", "own-clients"):
-        root.error(f"only builds, heap and own-clients measure beside a --baseline, found {options.mode}")
+    if options.baseline is not None and options.mode not in ("builds", "startup", "vertx-client", "heap", "own-clients"):
+        root.error(f"only builds, startup, vertx-client, heap and own-clients measure beside a --baseline, found {options.mode}")
     if options.mode == "turns" and not turns.pairs_of(options):
         root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
     kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS}.get(options.mode, ())
