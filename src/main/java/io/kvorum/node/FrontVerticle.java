@@ -1,7 +1,6 @@
 package io.kvorum.node;
 
 import io.kvorum.bus.Bus;
-import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.replication.ReplicationListener;
 import io.vertx.core.Future;
@@ -31,7 +30,7 @@ final class FrontVerticle extends VerticleBase {
     public Future<?> start() {
         loop = new LoopPorts(context, number, shared);
         home = new HomeLoop(loop.ports().bus(), shared.config());
-        requests = loop.ports().bus().serve(NodeBus.Part.REQUESTS, this::request);
+        requests = loop.serveRequests(this::request);
         return Future.succeededFuture();
     }
 

@@ -6,22 +6,38 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Measures how late an event loop comes to what is due. Whatever blocks it, a long task, a collection of the heap, a
  * processor that others take, every request on it waits that long. Used on that loop.
  */
 final class LoopDelay {
-    /** A block of the loop is seen but for so much of its length; seldom enough to cost nothing. */
-    private static final long PERIOD_MILLIS = 10;
+    /** While the loop has work, a block is seen but for so much of its length. */
+    private static final long BUSY_PERIOD_MILLIS = 10;
+
+    /** The short period would be most of what an idle node does. */
+    private static final long IDLE_PERIOD_MILLIS = 500;
+
+    /** A loop that coordinates no request counts as busy from this share of a processor on, as a replica or with repairs. */
+    private static final int BUSY_PERCENT = 5;
 
     private final Timer delays;
     private final Scheduler scheduler;
     private final Clock clock;
+    private final LongSupplier cpuNanos;
     private Scheduler.Cancellable next = () -> {};
+    private long periodMillis = IDLE_PERIOD_MILLIS;
+    private long windowStartNanos;
+    private long windowStartCpuNanos;
+    private boolean hadRequest;
 
-    /** @param scheduler of the loop to measure */
-    LoopDelay(MeterRegistry registry, Scheduler scheduler, Clock clock) {
+    /**
+     * @param scheduler of the loop to measure
+     * @param cpuNanos the processor time of its thread so far
+     */
+    LoopDelay(MeterRegistry registry, Scheduler scheduler, Clock clock, LongSupplier cpuNanos) {
+        this.cpuNanos = cpuNanos;
         this.scheduler = scheduler;
         this.clock = clock;
         this.delays = Timer.builder("kvorum.loop.delay")
@@ -38,11 +54,38 @@ final class LoopDelay {
     }
 
     void start() {
-        long due = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PERIOD_MILLIS);
-        next = scheduler.after(PERIOD_MILLIS, () -> {
+        startWindow(cpuNanos.getAsLong());
+        sample();
+    }
+
+    /** A request has come, so delays matter however little the loop has to do. */
+    void noteRequest() {
+        hadRequest = true;
+    }
+
+    private void sample() {
+        long due = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(periodMillis);
+        next = scheduler.after(periodMillis, () -> {
             delays.record(Math.max(0, clock.nanoTime() - due), TimeUnit.NANOSECONDS);
-            start();
+            choosePeriod();
+            sample();
         });
+    }
+
+    private void choosePeriod() {
+        long windowNanos = clock.nanoTime() - windowStartNanos;
+        if (windowNanos >= TimeUnit.MILLISECONDS.toNanos(IDLE_PERIOD_MILLIS)) {
+            long cpu = cpuNanos.getAsLong();
+            boolean isBusy = hadRequest || 100 * (cpu - windowStartCpuNanos) >= BUSY_PERCENT * windowNanos;
+            periodMillis = isBusy ? BUSY_PERIOD_MILLIS : IDLE_PERIOD_MILLIS;
+            startWindow(cpu);
+        }
+    }
+
+    private void startWindow(long cpu) {
+        windowStartNanos = clock.nanoTime();
+        windowStartCpuNanos = cpu;
+        hadRequest = false;
     }
 
     void stop() {

@@ -1,6 +1,8 @@
 package io.kvorum.node;
 
+import io.kvorum.bus.Bus;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.config.KvorumConfig;
@@ -20,12 +22,17 @@ import io.kvorum.tls.NodeCertificates;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Opens what a coordinator needs on its event loop: the bus, timers, and connections to the other nodes. Used on that loop. */
 final class LoopPorts implements AutoCloseable {
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
     private final Shared shared;
     private final HttpWire wire;
     private final LoopDelay delay;
@@ -66,21 +73,29 @@ final class LoopPorts implements AutoCloseable {
                 shared.entropy(),
                 shared.readBytes(),
                 BusyThresholds.DEFAULT);
-        delay = new LoopDelay(shared.registry(), scheduler, shared.clock());
+        delay = new LoopDelay(shared.registry(), scheduler, shared.clock(), () -> cpuNanos(Thread.currentThread()));
         delay.start();
         showProcessorTime(shared.registry(), loop == NodeBus.HOME_LOOP ? "home" : "front" + loop);
     }
 
     private static void showProcessorTime(MeterRegistry registry, String loop) {
-        FunctionCounter.builder(
-                        "kvorum.loop.cpu",
-                        Thread.currentThread(),
-                        thread ->
-                                Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId())) / 1e9)
+        FunctionCounter.builder("kvorum.loop.cpu", Thread.currentThread(), thread -> cpuNanos(thread) / 1e9)
                 .description("Processor time of an event loop; one that takes a second a second is full")
                 .baseUnit("seconds")
                 .tag("loop", loop)
                 .register(registry);
+    }
+
+    private static long cpuNanos(Thread thread) {
+        return Math.max(0, THREADS.getThreadCpuTime(thread.getId()));
+    }
+
+    /** Has the handler answer the reads and writes of this loop. */
+    Bus.Registration serveRequests(Function<Question<?>, Future<?>> handler) {
+        return ports.bus().serve(NodeBus.Part.REQUESTS, question -> {
+            delay.noteRequest();
+            return handler.apply(question);
+        });
     }
 
     CoordinatorService.Ports ports() {

@@ -13,7 +13,8 @@ class LoopDelayTest {
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final LoopDelay delay = new LoopDelay(registry, scheduler, clock);
+    private long cpuNanos;
+    private final LoopDelay delay = new LoopDelay(registry, scheduler, clock, () -> cpuNanos);
 
     private Timer delays() {
         return registry.get("kvorum.loop.delay").timer();
@@ -23,7 +24,7 @@ class LoopDelayTest {
     void a_loop_that_comes_in_time_is_not_late() {
         delay.start();
         for (int i = 0; i < 3; i++) {
-            clock.advanceMillis(10);
+            clock.advanceMillis(500);
             assertThat(scheduler.runOne()).isTrue();
         }
         assertThat(delays().count()).isEqualTo(3);
@@ -33,9 +34,9 @@ class LoopDelayTest {
     @Test
     void a_loop_that_was_blocked_is_as_late_as_it_came_and_not_late_afterwards() {
         delay.start();
-        clock.advanceMillis(10 + 35);
+        clock.advanceMillis(500 + 35);
         scheduler.runOne();
-        clock.advanceMillis(10);
+        clock.advanceMillis(500);
         scheduler.runOne();
         assertThat(delays().count()).isEqualTo(2);
         assertThat(delays().totalTime(TimeUnit.MILLISECONDS)).isEqualTo(35);
@@ -46,5 +47,29 @@ class LoopDelayTest {
         delay.start();
         delay.stop();
         assertThat(scheduler.waiting()).isZero();
+    }
+
+    @Test
+    void a_loop_is_sampled_closely_only_while_it_has_requests_or_other_work() {
+        delay.start();
+        assertThat(samplesInASecondOf(delay::noteRequest)).isEqualTo(100);
+        assertThat(samplesInASecondOf(() -> cpuNanos += 100_000)).isEqualTo(2);
+        assertThat(samplesInASecondOf(() -> cpuNanos += 1_000_000)).isEqualTo(100);
+    }
+
+    /** After a second in which the period adapts. */
+    private long samplesInASecondOf(Runnable every10Millis) {
+        passSecond(every10Millis);
+        long before = delays().count();
+        passSecond(every10Millis);
+        return delays().count() - before;
+    }
+
+    private void passSecond(Runnable every10Millis) {
+        for (int i = 0; i < 100; i++) {
+            every10Millis.run();
+            clock.advanceMillis(10);
+            scheduler.runOne();
+        }
     }
 }
