@@ -207,6 +207,7 @@ final class ClusterMembers implements Members.Ports {
 
     @Override
     public void heardOfStart(String node) {
+        peers.heardOfStart(node);
         dependents.restarted().accept(node);
     }
 

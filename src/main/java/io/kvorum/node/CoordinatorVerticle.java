@@ -78,15 +78,10 @@ final class CoordinatorVerticle extends VerticleBase {
         ports = loop.ports();
         NodeBus bus = ports.bus();
         discovery = Discovery.of(config, stored, address, view, ports);
-        requests = bus.serve(
-                NodeBus.Part.REQUESTS,
-                question -> service == null ? discovery.handle(question) : service.request(question));
-        ListWarmup warmup = new ListWarmup(vertx);
-        matters = bus.serve(
-                NodeBus.Part.COORDINATOR,
-                question -> service == null
-                        ? discovery.handle(question)
-                        : warmup.before(question, service.matters()::answer));
+        QuorumWait wait = new QuorumWait(discovery, () -> service, view, ports, shared.timers());
+        requests = loop.serveRequests(wait.before(CoordinatorService::request));
+        matters = bus.serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
+                .answer(question)));
         routes = new KvBusRoutes(vertx, config, shared.clock(), followers);
         if (config.access().bus()) {
             routes.start();

@@ -63,6 +63,10 @@ public final class Discovery {
     private boolean twinSeen;
     private long reportedNanos;
     private String reported;
+    private long lookNanos;
+
+    /** When the last look began that found too few nodes running. */
+    private long fruitlessLookNanos;
 
     Discovery(Arrival arrival, Newcomer newcomer, Scout scout, Scheduler scheduler, Clock clock, Entropy entropy) {
         this.arrival = arrival;
@@ -148,7 +152,13 @@ public final class Discovery {
         }
     }
 
+    /** Whether the node has said that it is ready, and no look that began after this time has found too few nodes running. */
+    boolean mayFindCluster(long sinceNanos) {
+        return unhurried.future().isComplete() && !stopped && fruitlessLookNanos - sinceNanos < 0;
+    }
+
     private void look() {
+        lookNanos = clock.nanoTime();
         look(new LinkedHashSet<>(), new ArrayList<>());
     }
 
@@ -227,6 +237,7 @@ public final class Discovery {
 
     private void await(Arrival.Wait wait) {
         if (wait.mayTakeLong()) {
+            fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
         String founders = arrival.needsAllFounders() ? "all" : "more than half";

@@ -21,11 +21,13 @@ import io.vertx.core.Future;
 
 /**
  * Coordinates plain reads and writes on a front loop, so that the home loop only has the store's part of them. A request that needs a
- * round, or that may have to wait for the start, a level or the clocks, is handed to the home loop as a whole. Used on its front loop.
+ * round, or that may have to wait for the start, its replicas, a level or the clocks, is handed to the home loop as a whole.
+ * Used on its front loop.
  */
 public final class FrontService {
     private final CoordinatorService service;
     private final HomeLoop home;
+    private final NodeView view;
     private final CoordinatorService.Ports ports;
     private final FrontLinks links;
     private final Coordinator coordinator;
@@ -44,6 +46,7 @@ public final class FrontService {
             ReplicationListener listener) {
         this.service = service;
         this.ports = ports;
+        this.view = view;
         home = new HomeLoop(ports.bus(), config);
         FrontLinks.Known known = new FrontLinks.Known(
                 view::topology, view::lives, service.members().levels()::levels);
@@ -67,6 +70,9 @@ public final class FrontService {
 
     /** Answers what {@link CoordinatorService#request} answers. */
     public Future<?> request(Question<?> question) {
+        if (!QuorumWait.isNeedless(question, service, view)) {
+            return home.ask(question);
+        }
         if (question instanceof CoordinatorMessages.Read read) {
             return read(read);
         }

@@ -5,7 +5,8 @@ package io.kvorum.node;
  *
  * @param tickMillis between two rounds of the coordinator's background work
  * @param farewellMillis how long a stopping server goes on answering, so that busy clients hear that their connections end
+ * @param quorumWaitMillis the longest that a request waits for nodes that may have started; see {@link QuorumWait}
  */
-public record NodeTimers(long tickMillis, long farewellMillis) {
-    public static final NodeTimers DEFAULT = new NodeTimers(500, 250);
+public record NodeTimers(long tickMillis, long farewellMillis, long quorumWaitMillis) {
+    public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000);
 }

@@ -26,6 +26,9 @@ final class Peer {
     private static final Set<FailureCode> MEANING_SILENT =
             EnumSet.of(FailureCode.UNAVAILABLE, FailureCode.OUTCOME_UNKNOWN, FailureCode.NOT_READY);
 
+    /** For so long after its start a node may be slow or not ready, and yet about to answer. */
+    private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final String node;
     private final PeerHealth health;
     private final Clock clock;
@@ -34,12 +37,24 @@ final class Peer {
     /** Whether the log says that the peer is down. */
     private boolean reported;
 
+    private volatile boolean answers;
+
+    /** When this node learnt of the peer, or of its latest start. */
+    private long startedNanos;
+
+    /** Null while no call has failed. */
+    private FailedCall lastFailed;
+
+    /** @param wasSlow whether the failure took a good part of a timeout to show */
+    record FailedCall(KvorumException why, long beganNanos, boolean wasSlow) {}
+
     Peer(String node, String address, PeerHealth health, Clock clock) {
         this.node = node;
         this.address = address;
         this.health = health;
         this.clock = clock;
         this.sinceNanos = clock.nanoTime();
+        this.startedNanos = sinceNanos;
     }
 
     String node() {
@@ -77,6 +92,32 @@ final class Peer {
             reported = false;
         }
         health.succeeded(clock.nanoTime());
+        answers = true;
+    }
+
+    /** Whether a call has succeeded, and none has failed since. */
+    boolean answers() {
+        return answers;
+    }
+
+    synchronized void started() {
+        startedNanos = clock.nanoTime();
+    }
+
+    /**
+     * Whether a request that arrived at this time should wait for another call. A refused connection is cheap to try again. A silent peer
+     * would cost every request a timeout, so it is awaited only shortly after its start or this node's.
+     */
+    synchronized boolean mayBeUp(long arrivedNanos) {
+        if (health.reachable()) {
+            return true;
+        }
+        boolean isStarting = clock.nanoTime() - startedNanos < STARTING_NANOS;
+        if (lastFailed.wasSlow()) {
+            return isStarting;
+        }
+        return lastFailed.beganNanos() - arrivedNanos < 0
+                || (isStarting && lastFailed.why().code() == FailureCode.NOT_READY);
     }
 
     /**
@@ -111,7 +152,10 @@ final class Peer {
         health.presumeUp();
     }
 
-    synchronized void failed(KvorumException why) {
+    synchronized void failed(FailedCall call) {
+        answers = false;
+        lastFailed = call;
+        KvorumException why = call.why();
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {

@@ -44,6 +44,7 @@ final class PeerLink {
 
     private final long timeoutMillis;
     private Future<?> probe = Future.succeededFuture();
+    private long nextRecheckNanos;
 
     /**
      * @param soon runs a task when the loop has dealt with what has arrived by now
@@ -61,6 +62,7 @@ final class PeerLink {
         this.http = http;
         this.clock = clock;
         this.learnt = learnt;
+        this.nextRecheckNanos = clock.nanoTime();
         this.timeoutMillis = settings.peerTimeoutMillis();
         this.fairMillis = settings.peerTimeoutMillis() / 2;
         this.stores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
@@ -133,6 +135,15 @@ final class PeerLink {
         }
     }
 
+    /** As {@link #probe}, be the peer down or not. */
+    void recheck() {
+        long now = clock.nanoTime();
+        if (probe.isComplete() && now - nextRecheckNanos >= 0) {
+            nextRecheckNanos = now + TimeUnit.MILLISECONDS.toNanos(Peers.RECHECK_MILLIS);
+            probe = peer.awaiting(true, () -> send(PeerCalls.PING, null, timeoutMillis));
+        }
+    }
+
     /** How long a call may take that has no deadline of its own. */
     long timeoutMillis() {
         return timeoutMillis;
@@ -149,13 +160,15 @@ final class PeerLink {
 
     /** Asks the peer, be it down or not. */
     <Q, A> Future<A> send(PeerCall<Q, A> call, Q question, long timeoutMillis) {
+        long beganNanos = clock.nanoTime();
         return http.call(call, question, peer.node(), peer.address(), timeoutMillis)
                 .compose(reply -> PeerHttp.from(peer.node(), reply))
                 .onSuccess(reply -> peer.answered())
                 .recover(failure -> {
                     KvorumException known = http.explained(peer.node(), peer.address(), failure);
                     if (isAgainstPeer(failure, call, timeoutMillis)) {
-                        peer.failed(known);
+                        long tookMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
+                        peer.failed(new Peer.FailedCall(known, beganNanos, tookMillis >= fairMillis));
                         failWaiting();
                     } else if (failure instanceof KvorumException) {
                         peer.answered();

@@ -13,6 +13,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
+import io.kvorum.quorum.Quorum;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.TopologyListener;
@@ -44,6 +45,9 @@ import org.slf4j.LoggerFactory;
  * a topology other than its own exchanges with whoever told it, until both hold the same.
  */
 public final class Peers implements TopologyListener, Repair.Nodes {
+    /** The least time between two pings of {@link #recheck} to one peer. */
+    public static final long RECHECK_MILLIS = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final long FIRST_BACKOFF_MILLIS = 100;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
@@ -131,6 +135,45 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     /** Whether the last call to any other member succeeded. */
     public boolean reachesAnybody() {
         return links.values().stream().anyMatch(PeerLink::reachable);
+    }
+
+    /** As {@link #reachable}, but false until the node has answered a call. Callable from any thread. */
+    public boolean answers(String node) {
+        return node.equals(settings.self())
+                || link(node).map(link -> link.peer().answers()).orElse(false);
+    }
+
+    /** Whether every peer {@link #answers}. Callable from any thread. */
+    public boolean allAnswer() {
+        for (PeerLink link : links.values()) {
+            if (!link.peer().answers()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Pings the nodes that a quorum lacks, whatever their backoff, if enough of them may have been up since this time.
+     *
+     * @return whether their answers are worth waiting for
+     */
+    public boolean recheck(Quorum quorum, long sinceNanos) {
+        List<String> doubtful = quorum.nodes().stream()
+                .filter(node -> !answers(node)
+                        && links.containsKey(node)
+                        && links.get(node).peer().mayBeUp(sinceNanos))
+                .toList();
+        if (quorum.isMetBy(this::answers) || !quorum.isMetBy(node -> answers(node) || doubtful.contains(node))) {
+            return false;
+        }
+        doubtful.forEach(node -> links.get(node).recheck());
+        return true;
+    }
+
+    /** The node has started again, or is heard of for the first time. */
+    public void heardOfStart(String node) {
+        link(node).ifPresent(link -> link.peer().started());
     }
 
     /** When the member last answered, on the monotonic clock. */

@@ -101,6 +101,12 @@ final class MemberScript {
         return script;
     }
 
+    /** To be called before the first start. */
+    MemberScript tuned(Tuning tuning) {
+        cluster.tune(tuning);
+        return this;
+    }
+
     SimNode node(int number) {
         return cluster.nodes().get(number - 1);
     }
@@ -254,7 +260,7 @@ final class MemberScript {
         return HybridTimestamp.ofMillis(node(1).clock().wallMillis());
     }
 
-    private long deadline() {
+    long deadline() {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * MILLI / 2;
     }
 

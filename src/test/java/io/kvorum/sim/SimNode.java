@@ -170,6 +170,7 @@ final class SimNode {
                 bus,
                 fronts,
                 tuning.busy(),
+                tuning.timers(),
                 wire,
                 clock,
                 random::nextLong,

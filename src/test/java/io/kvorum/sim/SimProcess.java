@@ -20,6 +20,7 @@ import io.kvorum.node.Discovery;
 import io.kvorum.node.NodeOptions;
 import io.kvorum.node.NodeTimers;
 import io.kvorum.node.NodeView;
+import io.kvorum.node.QuorumWait;
 import io.kvorum.node.ScanLimits;
 import io.kvorum.node.StartingFiles;
 import io.kvorum.node.StateDirectory;
@@ -52,6 +53,7 @@ final class SimProcess {
     private final SimLoop loop;
     private final SimBus bus;
     private final List<SimFront> fronts;
+    private final NodeTimers timers;
     private final Clock clock;
     private final Disk disk;
     private final SimListener listener;
@@ -74,6 +76,7 @@ final class SimProcess {
             SimBus bus,
             List<SimFront> fronts,
             BusyThresholds busy,
+            NodeTimers timers,
             Wire wire,
             Clock clock,
             Entropy entropy,
@@ -84,6 +87,7 @@ final class SimProcess {
         this.loop = loop;
         this.bus = bus;
         this.fronts = fronts;
+        this.timers = timers;
         this.clock = clock;
         this.disk = disk;
         this.listener = listener;
@@ -156,18 +160,10 @@ final class SimProcess {
                     stored = known;
                     fronts.forEach(front -> front.start(config));
                     discovery = Discovery.of(config, stored, address, view, ports);
-                    ports.bus()
-                            .serve(
-                                    NodeBus.Part.REQUESTS,
-                                    question -> coordinator == null
-                                            ? discovery.handle(question)
-                                            : coordinator.request(question));
-                    ports.bus()
-                            .serve(
-                                    NodeBus.Part.COORDINATOR,
-                                    question -> coordinator == null
-                                            ? discovery.handle(question)
-                                            : coordinator.matters().answer(question));
+                    QuorumWait wait = new QuorumWait(discovery, () -> coordinator, view, ports, timers);
+                    ports.bus().serve(NodeBus.Part.REQUESTS, wait.before(CoordinatorService::request));
+                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
+                            .answer(question)));
                     read.complete();
                 },
                 read::fail);
@@ -198,7 +194,7 @@ final class SimProcess {
                     config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
             coordinator.matters().on(StatusMessages.GetStatus.class, get -> status());
             fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
-            return coordinator.start(NodeTimers.DEFAULT);
+            return coordinator.start(timers);
         });
     }
 

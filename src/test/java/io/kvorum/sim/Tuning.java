@@ -1,5 +1,6 @@
 package io.kvorum.sim;
 
+import io.kvorum.node.NodeTimers;
 import io.kvorum.node.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.storage.EngineType;
@@ -79,6 +80,12 @@ record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int di
     /** The engine of a node's next start. Takes nothing from the random source in a cluster without the disk engine. */
     EngineType engine(Random random) {
         return diskPercent > 0 && random.nextInt(100) < diskPercent ? EngineType.DISK : EngineType.MEMORY;
+    }
+
+    /** Under {@link #NONE} no request waits for its quorum, as if each were short of time. */
+    NodeTimers timers() {
+        NodeTimers usual = NodeTimers.DEFAULT;
+        return equals(NONE) ? new NodeTimers(usual.tickMillis(), usual.farewellMillis(), 0) : usual;
     }
 
     boolean hasSmallMemory() {

@@ -24,7 +24,7 @@ import org.awaitility.core.ConditionFactory;
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(40);
-    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50);
+    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400);
 
     private final Path directory;
     private final Map<String, Integer> ports = new TreeMap<>();

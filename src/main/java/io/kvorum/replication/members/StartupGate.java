@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * What a node that has started must know, and have heard from the others, before it serves clients. Used on the coordinator's
- * event loop, but for {@link #requireOpen} and {@link #isOver}.
+ * event loop, but for {@link #requireOpen}, {@link #isStarting} and {@link #isOver}.
  */
 public final class StartupGate {
     private final Supplier<Future<Void>> pingAll;
@@ -18,7 +18,7 @@ public final class StartupGate {
 
     private volatile boolean open;
     private volatile boolean over;
-    private boolean shut;
+    private volatile boolean shut;
 
     /**
      * @param pingAll asks every member that can be reached; never fails
@@ -53,6 +53,11 @@ public final class StartupGate {
         if (!open) {
             throw new KvorumException(FailureCode.NOT_READY, "The node is starting or stopping");
         }
+    }
+
+    /** Whether the gate has yet to open. Callable from any thread. */
+    public boolean isStarting() {
+        return !open && !shut;
     }
 
     /** Whether a write need not wait for {@link #acquainted} any more. Callable from any thread. */
