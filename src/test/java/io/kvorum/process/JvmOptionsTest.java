@@ -6,7 +6,6 @@ import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.testing.Java;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,13 +107,14 @@ class JvmOptionsTest {
     }
 
     static final class PrintTrimmedHeap {
+        /** Stands for the live objects of a node. */
+        static final byte[] LIVE = new byte[30 << 20];
+
         public static void main(String[] arguments) {
-            byte[] objectsOfANode = new byte[30 << 20];
             if (MachineMemory.isHeapAutomatic()) {
                 MemoryTrimmer.trim();
             }
             System.out.println(Runtime.getRuntime().totalMemory() >> 20);
-            Reference.reachabilityFence(objectsOfANode);
         }
     }
 
