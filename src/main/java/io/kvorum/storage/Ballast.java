@@ -19,6 +19,9 @@ public final class Ballast {
     static final String FILE = "ballast";
     static final long CHECK_MILLIS = 1_000;
 
+    /** A program that is still filling the disk would take this room too. Most give up when they find none. */
+    static final int CHECKS_BEFORE_RELEASE = 3;
+
     /** The file grows in steps, because it shares the disk's thread with the log. */
     private static final int STEP_BYTES = 1 << 20;
 
@@ -34,6 +37,10 @@ public final class Ballast {
     private final Consumer<String> notices;
     private Scheduler.Cancellable next = () -> {};
     private boolean stopped;
+
+    // Used on the disk's thread.
+    private long lastUsable;
+    private int shortChecks;
 
     private enum Change {
         NONE,
@@ -98,7 +105,11 @@ public final class Ballast {
         long wanted = reserve / 4 * 3;
         long usable = SegmentWriter.usableBytes(disk);
         long size = disk.exists(FILE) ? disk.size(FILE) : 0;
-        if (size > 0 && (usable < wanted - table.workingBytesInUse() || usable < wanted / 4)) {
+        boolean isShort = usable < wanted - table.workingBytesInUse() || usable < wanted / 4;
+        boolean isFalling = lastUsable - usable > wanted / 64;
+        lastUsable = usable;
+        shortChecks = size > 0 && isShort && !isFalling ? shortChecks + 1 : 0;
+        if (shortChecks >= CHECKS_BEFORE_RELEASE) {
             disk.delete(FILE);
             return Change.RELEASED;
         }

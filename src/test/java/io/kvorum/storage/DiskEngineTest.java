@@ -236,8 +236,12 @@ class DiskEngineTest {
         Ballast.start(rig.ports, rig.settings, rig::notice);
         passSeconds(rig, 2);
 
-        disk.limitTo(disk.used());
-        passSeconds(rig, 2);
+        for (int left = 70_000; left >= 0; left -= 10_000) {
+            disk.limitTo(disk.used() + left);
+            passSeconds(rig, 1);
+        }
+        assertThat(disk.list()).as("while the other program writes").contains(Ballast.FILE);
+        passSeconds(rig, Ballast.CHECKS_BEFORE_RELEASE);
 
         assertThat(rig.put("k1", null)).isNull();
         assertCode(rig.put("k", "v"), FailureCode.DISK_FULL);
