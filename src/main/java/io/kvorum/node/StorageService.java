@@ -14,6 +14,7 @@ import io.kvorum.replication.repair.OldRecords;
 import io.kvorum.replication.repair.ReservedRecords;
 import io.kvorum.replication.watch.MemberJournal;
 import io.kvorum.storage.Appended;
+import io.kvorum.storage.Ballast;
 import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
@@ -48,10 +49,12 @@ public final class StorageService {
     private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
     private final MemberJournal journal;
+    private final Ballast ballast;
     private final HandlerTable handlers;
 
-    private StorageService(StorageEngine engine, Retention retention, StoragePorts ports, ScanLimits limits) {
-
+    private StorageService(
+            StorageEngine engine, Retention retention, StoragePorts ports, ScanLimits limits, Ballast ballast) {
+        this.ballast = ballast;
         this.engine = engine;
         this.clock = ports.clock();
         this.prefetcher = engine.prefetcher();
@@ -85,7 +88,9 @@ public final class StorageService {
             ScanLimits limits) {
         Promise<StorageEngine> opened = Promise.promise();
         StorageEngine.open(ports, settings, listener, opened::complete, opened::fail);
-        return opened.future().map(engine -> new StorageService(engine, retention, ports, limits));
+        return opened.future()
+                .map(engine -> new StorageService(
+                        engine, retention, ports, limits, Ballast.start(ports, settings, listener::notice)));
     }
 
     /** Whether recovery had to leave records out. */
@@ -361,6 +366,7 @@ public final class StorageService {
 
     /** Makes durable what is pending, takes a last snapshot and leaves the mark of a clean shutdown. */
     public Future<Void> close() {
+        ballast.stop();
         return future(engine::close);
     }
 }

@@ -14,7 +14,6 @@ import io.kvorum.replication.Retention;
 import io.kvorum.runtime.DiskThread;
 import io.kvorum.runtime.StoreThread;
 import io.kvorum.runtime.VertxScheduler;
-import io.kvorum.storage.Ballast;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
@@ -45,7 +44,6 @@ final class StorageVerticle extends VerticleBase {
 
     private DiskThread background;
     private DiskThread readers;
-    private Ballast ballast;
     private volatile StorageService service;
     private Bus.Registration registration;
 
@@ -87,7 +85,6 @@ final class StorageVerticle extends VerticleBase {
     private Future<StorageService> open(StoragePorts ports) {
         diskMeters.start(background, ports.scheduler());
         return StorageService.open(ports, settings, retention, meters)
-                .andThen(opened -> ballast = opened.failed() ? null : Ballast.start(ports, settings, meters::notice))
                 .compose(opened -> storeThread == null
                         ? Future.succeededFuture(opened)
                         : diskMeters.watch(tables, background).map(opened))
@@ -144,7 +141,6 @@ final class StorageVerticle extends VerticleBase {
 
     private Future<Void> close() {
         diskMeters.stop();
-        ballast.stop();
         return service.close();
     }
 }

@@ -36,7 +36,7 @@ final class DiskMutants {
                     .in("storage/TableGuard.java", "store.table().isBehind()", "false")
                     .caughtByTest(
                             TEST + "a_table_that_is_behind_refuses_a_write_before_the_log_has_it",
-                            "a simulated table needs no compaction"),
+                            "a simulated table never stalls"),
             Mutant.of("table-hides-refused-rows", "Reads miss acknowledged records for which the table had no room.")
                     .in(
                             "storage/disk/OverlayTable.java",
@@ -45,6 +45,16 @@ final class DiskMutants {
                     .caughtByTest(
                             TEST + "a_full_table_shows_what_was_acknowledged_refuses_more_and_recovers_by_itself",
                             "other replicas mostly have them"),
+            Mutant.of(
+                            "table-damage-is-not-found",
+                            "A read that fails is taken for a missing record, or for the end of a scan.")
+                    .in(
+                            STORE,
+                            "return call.call();",
+                            "try { return call.call(); } catch (DamagedTableException e) { return null; }")
+                    .caughtByTest(
+                            TEST + "a_damaged_row_stops_the_node_when_it_is_read",
+                            "few simulated clusters meet a failed read"),
             Mutant.of("table-older-than-its-checkpoint-opens", "A table opens that lacks what deleted segments held.")
                     .in(STORE, "summary.checkpoint() < firstSegment", "false")
                     .caughtByTest(

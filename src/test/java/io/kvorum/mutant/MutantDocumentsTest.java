@@ -56,10 +56,12 @@ class MutantDocumentsTest {
                 Mutants.ALL.stream()
                         .filter(mutant -> !WatchMutants.ALL.contains(mutant)
                                 && !MoveMutants.ALL.contains(mutant)
+                                && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant))
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
+        requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
         requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);
     }
 

@@ -179,7 +179,11 @@ final class SimNode {
         cluster.trace("start", id);
         process.start(
                         storageSettings(salvageNext).with(engine),
-                        new SimTables(disk, random),
+                        new SimTables(disk, random)
+                                .withFaults(fault -> storeThread != null
+                                        && extraDiskNanos > 0
+                                        && isUp()
+                                        && storeThread.strikes(fault, cluster::broken)),
                         storeThread,
                         tuning.scans(),
                         cluster.settings().snapshotMillis())

@@ -1,8 +1,11 @@
 package io.kvorum.sim;
 
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
 import io.kvorum.port.Background;
 import io.kvorum.port.Scheduler;
 import io.kvorum.testing.Coverage;
+import io.kvorum.testing.SimTable;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
@@ -14,11 +17,14 @@ final class SimStoreThread implements Scheduler, Executor {
     private static final int TASKS_PER_STALL = 300;
     private static final int READS_PER_STALL = 25;
     private static final int LONGEST_STALL_MILLIS = 100;
+    private static final int READS_PER_FAILURE = 4;
+    private static final int WRITES_PER_REFUSAL = 3;
 
     private final SimLoop process;
     private final Random random;
     private final Coverage coverage;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private boolean isInTask;
 
     SimStoreThread(SimLoop process, Random random, Coverage coverage) {
         this.process = process;
@@ -40,8 +46,33 @@ final class SimStoreThread implements Scheduler, Executor {
             if (!tasks.isEmpty()) {
                 scheduleNext();
             }
-            task.run();
+            isInTask = true;
+            try {
+                task.run();
+            } finally {
+                isInTask = false;
+            }
         });
+    }
+
+    /**
+     * Draws whether a fault strikes this call of the table. The reads of judges and of prefetches never fail.
+     *
+     * @param broken hears of a node that goes on after a failed read
+     */
+    boolean strikes(SimTable.Fault fault, Consumer<Violation> broken) {
+        boolean isRead = fault == SimTable.Fault.FAILED_READ;
+        if (!isInTask || random.nextInt(isRead ? READS_PER_FAILURE : WRITES_PER_REFUSAL) > 0) {
+            return false;
+        }
+        coverage.count("table " + fault);
+        if (isRead) {
+            // The timers of a process that has ended do not run.
+            process.after(
+                    LONGEST_STALL_MILLIS,
+                    () -> broken.accept(new Violation(Promise.DAMAGE_IS_REPORTED, "a node outlived a failed read")));
+        }
+        return true;
     }
 
     private int stallMillis(int rarity, String what) {

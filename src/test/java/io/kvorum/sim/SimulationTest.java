@@ -35,6 +35,9 @@ class SimulationTest {
         "records off the heap",
         "sections split",
         "store stalled",
+        "table BEHIND",
+        "table FAILED_READ",
+        "table FULL",
         "transfer page repeated"
     };
 

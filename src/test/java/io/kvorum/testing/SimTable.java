@@ -96,7 +96,14 @@ public final class SimTable implements Table {
 
     @Override
     public byte[] get(byte[] key) throws IOException {
-        if (damaged.test(key) || strikes.test(Fault.FAILED_READ)) {
+        if (strikes.test(Fault.FAILED_READ)) {
+            throw new DamagedTableException("a read failed", null);
+        }
+        return read(key);
+    }
+
+    private byte[] read(byte[] key) throws IOException {
+        if (damaged.test(key)) {
             throw new DamagedTableException("a block is damaged", null);
         }
         rowsRead++;
@@ -105,7 +112,7 @@ public final class SimTable implements Table {
 
     @Override
     public byte[] getIfCached(byte[] key) throws IOException {
-        return random.nextInt(3) > 0 ? get(key) : NOT_CACHED;
+        return random.nextInt(3) > 0 ? read(key) : NOT_CACHED;
     }
 
     /** A few records, so that a few keys are enough for hits and misses. */

@@ -330,7 +330,7 @@ public final class DiskStore implements Store {
         return table.hasRefusedRows();
     }
 
-    /** @throws KvorumException DISK_FULL, with the remedy, while it {@link #isFull} */
+    /** Throws a {@link KvorumException} DISK_FULL, with the remedy, while it {@link #isFull} */
     public void requireRoom() {
         if (isFull()) {
             throw new KvorumException(FailureCode.DISK_FULL, table.lastRefusal().getMessage());
