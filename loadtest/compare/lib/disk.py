@@ -24,7 +24,7 @@ ROCKS_READS = Path(__file__).resolve().parents[1] / "disk" / "RocksReads.java"
 VALUE_BYTES = 1024
 BATCH_KEYS = 500
 WRITERS = 3
-# A prime. Multiplying by it scatters the order of the keys, which gives compaction the most work.
+# A prime. Multiplying by it scatters consecutive numbers.
 SCATTER = 2_654_435_761
 CALLS = 64
 CACHED_KEYS = 1000
@@ -53,14 +53,14 @@ class Confined(Kvorum1):
         return Path(self.servers[0].directory, self.node(0))
 
 
-def put_random(node: Confined, keys: int, count: int) -> None:
-    """Puts so many of the keys from 1 to `keys`, with values that do not compress."""
+def put_random(node: Confined, keys: int, count: int, stride: int = 1) -> None:
+    """Puts so many of the keys from 1 to `keys`, each `stride` behind the last, with values that do not compress."""
     seed = next(SEEDS)
     text = base64.b64encode(random.Random(seed).randbytes(16 << 20))
 
     def put(first: int) -> None:
-        numbers = [(seed * LOGGED_KEYS + i) * SCATTER for i in range(first, min(count, first + BATCH_KEYS))]
-        places = [(1 + number % keys, number % (len(text) - VALUE_BYTES)) for number in numbers]
+        numbers = range(seed * count + first, seed * count + min(count, first + BATCH_KEYS))
+        places = [(1 + number * stride % keys, number * SCATTER % (len(text) - VALUE_BYTES)) for number in numbers]
         send(node, [b'{"key":"key-%010d","value":"%b"}' % (key, text[at : at + VALUE_BYTES]) for key, at in places])
         if first % 500_000 == 0:
             progress(f"{node.name}: {first:,} of {count:,} keys")
@@ -134,7 +134,7 @@ def rocksdb_alone(node: Confined, keys: int, classes: Path, options: Any) -> flo
 def ready_after_kill(node: Confined, keys: int) -> float:
     """The clean restart empties the log, so that each trial replays the same amount."""
     restart(node, kill=False)
-    put_random(node, keys, min(keys, LOGGED_KEYS))
+    put_random(node, keys, min(keys, LOGGED_KEYS), SCATTER)
     await_compactions(node)
     return float(restart(node, kill=True)["ready_s"])
 

@@ -37,6 +37,9 @@ final class RocksOptions implements AutoCloseable {
 
     private static final double INDEX_SHARE_OF_CACHE = 0.5;
     private static final double FILTER_SHARE_OF_BUFFER = 0.02;
+    /** Twice the default, so that the index of ten times the memory fits into the cache. */
+    private static final int BLOCK_BYTES = 8 << 10;
+
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int MAX_OPEN_FILES = 4_096;
     private static final int DELETION_WINDOW = 8_192;
@@ -97,6 +100,7 @@ final class RocksOptions implements AutoCloseable {
     private BlockBasedTableConfig files(long cacheBytes) {
         return new BlockBasedTableConfig()
                 .setBlockCache(own(new LRUCache(cacheBytes, CACHE_SHARD_BITS, false, INDEX_SHARE_OF_CACHE)))
+                .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
