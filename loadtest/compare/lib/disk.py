@@ -4,6 +4,7 @@ import base64
 import contextlib
 import json
 import random
+import re
 import statistics
 import subprocess
 import time
@@ -31,14 +32,12 @@ CACHED_KEYS = 1000
 CACHED_RATE = 500
 # About half a segment: what a start after a crash replays on average.
 LOGGED_KEYS = 25_000
-# Of the limit, as a node gives it.
-ROCKSDB_PART = 6
 # The first million keys.
 PART = "key-0000"
 
 
 class Confined(Kvorum1):
-    """A node with the default settings in a cgroup, whose limit also covers the page cache."""
+    """A node as the image runs it, in a cgroup, whose limit also covers the page cache."""
 
     cgroup: Cgroup
 
@@ -47,7 +46,7 @@ class Confined(Kvorum1):
         return type(name, (cls,), {"name": name, "prefix": f"{name}-", "cgroup": cgroup, "settings": [f"storage.engine={engine}"]})
 
     def command(self, index: int) -> list[Any]:
-        return self.cgroup.around(super().command(index))
+        return self.cgroup.around(["env", "MALLOC_ARENA_MAX=4", *super().command(index)])
 
     def data(self) -> Path:
         return Path(self.servers[0].directory, self.node(0))
@@ -123,8 +122,10 @@ def rocksdb_alone(node: Confined, keys: int, classes: Path, options: Any) -> flo
     server, classpath = node.servers[0], f"{classes}:{options.jar}"
     run_client(["javac", "-proc:none", "-d", classes, "-cp", classpath, ROCKS_READS], PATIENCE_SECONDS)
     server.stop()
+    with server.log.open() as log:
+        budget = next(int(mib) << 20 for line in log for mib in re.findall(r"(\d+) MiB for RocksDB", line))
     rounds = [options.seconds] * (1 + options.rounds)
-    command = ["java", "-Xmx64m", "-cp", classpath, "RocksReads", node.data(), (options.memory_mib << 20) // ROCKSDB_PART, keys, *rounds]
+    command = ["java", "-Xmx64m", "-cp", classpath, "RocksReads", node.data(), budget, keys, *rounds]
     rates = run_client(node.cgroup.around(command), STEP_SECONDS).split()
     server.start()
     node.await_ready()
