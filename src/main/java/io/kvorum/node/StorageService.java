@@ -59,7 +59,7 @@ public final class StorageService {
         this.clock = ports.clock();
         this.prefetcher = engine.prefetcher();
         this.walks = new StoreWalks(engine::walk, false, limits.pageRecords(), clock);
-        this.reservedWalks = new StoreWalks(engine::walk, true, ScanLimits.DEFAULT.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(engine::walk, true, limits.pageRecords(), clock);
         this.digestScans = new DigestScans(engine::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new OldRecords(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);

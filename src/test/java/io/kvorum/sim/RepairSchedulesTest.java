@@ -9,6 +9,7 @@ import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,25 @@ class RepairSchedulesTest {
         script.awaitMembers(1, 2, 4);
         assertReceivesAll(4);
         assertThat(pages() - before).isBetween(3L * PAGES, 3L * (PAGES + 1));
+    }
+
+    @Test
+    void reserved_keys_resume_after_a_cut_call() {
+        found(3);
+        KEYS.forEach(key -> script.client().put(1, key, "v", MoveClient.IF_ABSENT));
+        LongSupplier asked = () -> script.cluster().coverage().times("page of reserved keys asked");
+        long before = asked.getAsLong();
+
+        loseDisk(3);
+        script.until("half of the pages of both sources", () -> asked.getAsLong() >= before + PAGES);
+        script.hold(".* reserved");
+        script.pass(CUT_MILLIS);
+        script.release();
+        script.pass(10_000);
+
+        assertThat(asked.getAsLong() - before).isBetween(2L * (PAGES + 1), 2L * (PAGES + 3));
+        script.kill(1);
+        assertThat(script.client().get(3, "key0", MoveClient.LINEARIZABLE)).isEqualTo("v");
     }
 
     @Test

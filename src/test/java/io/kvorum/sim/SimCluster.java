@@ -134,6 +134,8 @@ final class SimCluster implements SimWire.WireSpy {
     private void countScans(Wire.Call call) {
         if (call.path().equals("/internal/bucket-digests")) {
             coverage.count("sections split");
+        } else if (call.path().equals("/internal/reserved")) {
+            coverage.count("page of reserved keys asked");
         } else if (call.path().equals("/internal/transfer")) {
             String cursor = call.body().toJsonObject().getString("cursor");
             if (cursor != null && !pagesAskedFor.add(cursor)) {

@@ -2,6 +2,8 @@ package io.kvorum.replication.paxos.voters;
 
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterState;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.replication.transfer.TransferPage;
@@ -42,6 +44,13 @@ final class ReservedKeyTransfer {
 
         /** Why its last page did not come; null when it did. */
         private String trouble;
+        /** The request for that page, while its cursor may still be valid; else null. */
+        private Pull interrupted;
+
+        /** Where a pull begins: at the page that failed, if it asks the same voter for the same keys. */
+        Pull resume(Pull first) {
+            return interrupted != null && interrupted.at(null).equals(first) ? interrupted : first;
+        }
     }
 
     /** @param number of the list */
@@ -98,7 +107,7 @@ final class ReservedKeyTransfer {
                 KeyRanges keys =
                         tally.offer(from, number, placement).within(lacking).minus(source.given);
                 if (!keys.isEmpty()) {
-                    pull(source, new Pull(from, number, list, keys, null));
+                    pull(source, source.resume(new Pull(from, number, list, keys, null)));
                 }
             }
         }
@@ -120,13 +129,18 @@ final class ReservedKeyTransfer {
 
     private void pull(Source source, Pull pull) {
         source.pulling = true;
-        ports.pull(pull)
-                .compose(page -> page == null || stopped
+        source.interrupted = null;
+        Future<TransferPage> asked = ports.pull(pull);
+        asked.compose(page -> page == null || stopped
                         ? Future.<TransferPage>failedFuture(
                                 "Node " + pull.from().id() + " gives no keys at present")
                         : ports.receive(page.records()).map(page))
                 .onComplete(page -> merged(source, pull, page), failure -> {
                     source.pulling = false;
+                    boolean isVoid = asked.succeeded()
+                            ? asked.result() == null
+                            : ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST);
+                    source.interrupted = isVoid ? null : pull;
                     source.trouble = String.valueOf(failure.getMessage());
                 });
     }
