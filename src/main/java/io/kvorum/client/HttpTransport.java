@@ -179,6 +179,10 @@ final class HttpTransport {
     }
 
     private List<Endpoint> byKey(KvRequest request) {
+        // With one connection, all calls of a key must share an endpoint to stay in order.
+        if (routing != null && options.connections() > 1 && request.needsRound()) {
+            return endpoints.inOrder(routing.preferredForRound(request.key()));
+        }
         return routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
     }
 

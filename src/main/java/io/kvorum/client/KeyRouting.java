@@ -4,6 +4,7 @@ import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
 final class KeyRouting {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    static final HttpCall<KeyRanges> RANGES = new HttpCall<>(
+    static final HttpCall<Ranges> RANGES = new HttpCall<>(
             HttpMethod.GET,
             "/cluster/ranges",
             Map.of(),
@@ -32,12 +33,15 @@ final class KeyRouting {
             KeyRouting::ranges);
 
     private final List<Target> targets;
-    private final Function<Endpoint, Future<KeyRanges>> ask;
+    private final Function<Endpoint, Future<Ranges>> ask;
     private final LongSupplier nanoTime;
     private final AtomicLong refreshNanos;
 
     /** An endpoint that has not told its ranges, such as an older node, counts as a replica of all keys. */
-    private final Map<Endpoint, KeyRanges> held = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Ranges> held = new ConcurrentHashMap<>();
+
+    /** The keys of which a node is a replica, and the first replica. Nodes before 0.4.0 tell none of the latter. */
+    record Ranges(KeyRanges all, KeyRanges first) {}
 
     /** @param seed the same in every client that spells the endpoint alike, so that they agree about a key */
     private record Target(Endpoint endpoint, long seed) {}
@@ -52,7 +56,7 @@ final class KeyRouting {
     }
 
     /** @param ask sends {@link #RANGES} to an endpoint */
-    KeyRouting(List<Endpoint> endpoints, Function<Endpoint, Future<KeyRanges>> ask, LongSupplier nanoTime) {
+    KeyRouting(List<Endpoint> endpoints, Function<Endpoint, Future<Ranges>> ask, LongSupplier nanoTime) {
         this.targets = endpoints.stream()
                 .map(endpoint -> new Target(endpoint, KeyHash.hash(endpoint.toString())))
                 .toList();
@@ -62,9 +66,12 @@ final class KeyRouting {
     }
 
     /** Null for any other answer, such as a proxy's page. That is no reason to think the endpoint down. */
-    private static KeyRanges ranges(HttpCall.Answer answer) {
+    private static Ranges ranges(HttpCall.Answer answer) {
         try {
-            return answer.json().getValue("ranges") instanceof String text ? KeyRanges.parse(text) : null;
+            JsonObject json = answer.json();
+            return json.getValue("ranges") instanceof String all
+                    ? new Ranges(KeyRanges.parse(all), KeyRanges.parse(json.getString("first", "")))
+                    : null;
         } catch (RuntimeException malformed) {
             return null;
         }
@@ -76,14 +83,28 @@ final class KeyRouting {
         return ranked(position, position);
     }
 
+    /** As {@link #preferredBy}, but the key's first replica leads. Rounds queue there, and can do with one round trip. */
+    List<Endpoint> preferredForRound(String key) {
+        long position = KeyHash.hash(key);
+        List<Endpoint> order = ranked(position, position);
+        for (int i = 0; i < order.size(); i++) {
+            Ranges ranges = held.get(order.get(i));
+            if (ranges != null && ranges.first().contains(position)) {
+                order.add(0, order.remove(i));
+                break;
+            }
+        }
+        return order;
+    }
+
     /** As {@link #preferredBy}, but all keys rank their replicas alike, in an order that the number decides. */
     List<Endpoint> preferredInRun(String key, int run) {
         return ranked(KeyHash.hash(key), Integer.toUnsignedLong(run));
     }
 
     private boolean holds(Endpoint endpoint, long position) {
-        KeyRanges ranges = held.get(endpoint);
-        return ranges == null || ranges.contains(position);
+        Ranges ranges = held.get(endpoint);
+        return ranges == null || ranges.all().contains(position);
     }
 
     /** @param draw decides the order among the replicas */

@@ -110,6 +110,15 @@ record KvRequest(Operation operation, String key, Value value, RequestOptions op
         return operation == Operation.GET || options.has(RequestFields.TAKE);
     }
 
+    /** Whether it is a conditional write, an add or a take. */
+    boolean needsRound() {
+        return operation.isWrite()
+                && (options.says(RequestFields.IF_MATCH)
+                        || options.says(RequestFields.IF_NONE_MATCH)
+                        || options.says(RequestFields.ADD)
+                        || options.has(RequestFields.TAKE));
+    }
+
     private KvRequest and(RequestOptions more) {
         return new KvRequest(operation, key, value, options.and(more), timeout);
     }

@@ -53,6 +53,11 @@ public final class RequestOptions {
         return null;
     }
 
+    /** Whether the option is there, be it as a text. */
+    public boolean says(RequestField<?> field) {
+        return get(field) != null;
+    }
+
     /** Whether the request says nothing. */
     public boolean isEmpty() {
         return said.length == 0;

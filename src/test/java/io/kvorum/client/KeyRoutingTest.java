@@ -40,7 +40,8 @@ class KeyRoutingTest {
                 endpoint -> {
                     asked.add(endpoint);
                     return told.containsKey(endpoint)
-                            ? Future.succeededFuture(told.get(endpoint))
+                            ? Future.succeededFuture(new KeyRouting.Ranges(
+                                    told.get(endpoint), endpoint.equals(C) ? LOWER_HALF : KeyRanges.NONE))
                             : Future.failedFuture("down");
                 },
                 () -> now);
@@ -68,6 +69,17 @@ class KeyRoutingTest {
     }
 
     @Test
+    void rounds_go_to_the_first_replica_if_an_endpoint_is_that() {
+        told.putAll(Map.of(A, KeyRanges.ALL, C, KeyRanges.ALL));
+        KeyRouting routing = routing(A, B, C);
+
+        assertThat(KEYS).allSatisfy(key -> assertThat(routing.preferredForRound(key))
+                .containsExactlyInAnyOrder(A, B, C)
+                .startsWith(
+                        LOWER_HALF.contains(key) ? C : routing.preferredBy(key).get(0)));
+    }
+
+    @Test
     void ranges_are_asked_for_twice_a_minute_and_outlast_an_outage() {
         told.putAll(Map.of(A, KeyRanges.NONE, B, KeyRanges.ALL));
         KeyRouting routing = routing(A, B);
@@ -89,7 +101,7 @@ class KeyRoutingTest {
         assertThat(Stream.of("{\"ranges\":\"\"}", "{\"ranges\":\"7\"}", "{\"code\":\"no_such_route\"}", "<html>")
                         .map(body -> new HttpCall.Answer(200, Buffer.buffer(body), "id", null, false))
                         .map(KeyRouting.RANGES.parser()))
-                .containsExactly(KeyRanges.NONE, null, null, null);
+                .containsExactly(new KeyRouting.Ranges(KeyRanges.NONE, KeyRanges.NONE), null, null, null);
     }
 
     @Test
