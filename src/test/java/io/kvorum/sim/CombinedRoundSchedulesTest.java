@@ -88,6 +88,20 @@ class CombinedRoundSchedulesTest {
     }
 
     @Test
+    void round_that_one_replica_refuses_does_not_wait_for_a_silent_one() {
+        Told old = warmUp();
+        script.hold(Calls.ALL, x, b);
+        Told missed = script.call(x, Asked.after(old, "missed"));
+        script.hold(Calls.ALL, home, c);
+
+        Pending write = script.begin(home, Asked.after(missed, "new"));
+        script.pass(250);
+
+        assertThat(write.isAnswered()).isTrue();
+        assertThat(write.answer().isWritten()).isTrue();
+    }
+
+    @Test
     void combined_step_that_fails_leaves_no_hint() {
         Told old = warmUp();
         script.hold(Calls.ALL, x, home);

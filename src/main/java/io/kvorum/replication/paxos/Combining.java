@@ -19,7 +19,7 @@ import java.util.Set;
  * coordinator's loop.
  */
 final class Combining {
-    /** A round without its two promises by then starts over in two steps, which need not wait for any one replica. */
+    /** A round that has waited so long for one particular replica starts over in two steps. */
     static final long PATIENCE_MILLIS = 200;
 
     /** With three replicas, the home and any other one are a majority. */

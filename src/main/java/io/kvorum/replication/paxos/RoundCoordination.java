@@ -243,10 +243,7 @@ final class RoundCoordination {
     /** This node's promise is on disk before a combined step leaves, so the promise of any other replica completes a majority. */
     private void reserveHere() {
         HybridTimestamp round = shared.time().tick(floor);
-        silenceCheck = ports.scheduler().after(Combining.PATIENCE_MILLIS, () -> {
-            shared.combining().pause();
-            startOver();
-        });
+        limitWait();
         Step step = Step.reserve(electorate.list(), key, round);
         collect(new Quorum(List.of(settings.self()), 1), node -> send(node, step), own -> {
             Base base = own.verdict() == Verdict.MET ? Base.of(own.merged(), own.nowMillis()) : null;
@@ -261,6 +258,7 @@ final class RoundCoordination {
 
     /** The first yes shows that a majority has promised. Only then do this node and any replica that refused get the write as usual. */
     private void writeCombined(Versioned next, Base base) {
+        silenceCheck.cancel();
         Step write = Step.write(electorate.list(), Record.of(key, next));
         Step combined = Step.combined(electorate.list(), write.record(), base);
         Quorum quorum = electorate.layout().quorum(key, w);
@@ -270,6 +268,8 @@ final class RoundCoordination {
             waiting.add(node);
             if (waiting.size() == quorum.nodes().size() && failedRounds == 0) {
                 startOver();
+            } else if (!node.equals(settings.self()) && !promised.future().isComplete() && failedRounds == 0) {
+                guarded(this::limitWait);
             }
             return promised.future().compose(now -> send(node, write));
         };
@@ -285,6 +285,14 @@ final class RoundCoordination {
                 quorum,
                 node -> (node.equals(settings.self()) ? oncePromised : atOnce).apply(node),
                 votes -> judge(write, votes, this::reserve, met -> written(next, met)));
+    }
+
+    /** The round now depends on a single replica, which a round of two steps never does. */
+    private void limitWait() {
+        silenceCheck = ports.scheduler().after(Combining.PATIENCE_MILLIS, () -> {
+            shared.combining().pause();
+            startOver();
+        });
     }
 
     /** Gives a combined round up for one of two steps. */
