@@ -256,6 +256,20 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** Any release of Vert.x may change these packages, so an upgrade should have few classes to review. */
+    @Test
+    void only_adapters_use_the_internals_of_vertx() {
+        noClasses()
+                .that()
+                .haveNameNotMatching("io\\.kvorum\\.runtime\\.(Vertx(Contexts|Netty|Names)|FreshNames|WebRequests)")
+                .and()
+                .doNotHaveFullyQualifiedName("io.kvorum.tls.Pem")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.vertx..impl..", "io.vertx..internal..")
+                .check(CLASSES);
+    }
+
     @Test
     void pure_rooms_know_nothing_of_vertx() {
         noClasses()

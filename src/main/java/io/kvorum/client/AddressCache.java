@@ -1,12 +1,11 @@
 package io.kvorum.client;
 
 import io.kvorum.port.Names;
+import io.kvorum.runtime.VertxContexts;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ final class AddressCache {
     /** How long calls wait for a lookup after a time without calls, before they try the old addresses. */
     private static final long GRACE_MILLIS = 200;
 
-    private final VertxInternal vertx;
+    private final Vertx vertx;
     private final Names names;
     private final LongSupplier nanoTime;
     private final Map<String, Host> hosts = new HashMap<>();
@@ -43,7 +42,7 @@ final class AddressCache {
 
     /** @param names is called on any context, and may answer on any thread */
     AddressCache(Vertx vertx, Names names, LongSupplier nanoTime) {
-        this.vertx = (VertxInternal) vertx;
+        this.vertx = vertx;
         this.names = names;
         this.nanoTime = nanoTime;
     }
@@ -85,8 +84,7 @@ final class AddressCache {
     }
 
     private Future<List<String>> awaitLookup(String name, Host host, long millis) {
-        ContextInternal caller = vertx.getOrCreateContext();
-        Promise<List<String>> waiter = caller.promise();
+        Promise<List<String>> waiter = VertxContexts.promise(vertx.getOrCreateContext());
         host.waiting.add(waiter);
         long timer = vertx.setTimer(
                 millis,

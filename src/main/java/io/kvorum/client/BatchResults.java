@@ -1,9 +1,8 @@
 package io.kvorum.client;
 
 import io.kvorum.json.ByteScan;
-import io.netty.buffer.Unpooled;
+import io.kvorum.runtime.VertxNetty;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -107,7 +106,6 @@ final class BatchResults {
         boolean tooLong = length - start > mostBytes;
         length = 0;
         int size = json.length - start;
-        return new Result(
-                item, isOk, tooLong ? null : BufferInternal.buffer(Unpooled.wrappedBuffer(json, start, size)));
+        return new Result(item, isOk, tooLong ? null : VertxNetty.wrap(json, start, size));
     }
 }

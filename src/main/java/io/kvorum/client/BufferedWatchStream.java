@@ -1,17 +1,19 @@
 package io.kvorum.client;
 
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxNetty;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
 /** Hands the events of a {@link WatchFailover} over as they are wanted. It asks for more only when all earlier ones are taken. */
 final class BufferedWatchStream implements WatchStream, Closeable {
-    private final ContextInternal context;
+    private final Context context;
     private final WatchFailover source;
     private final Consumer<WatchStream> whenOver;
 
@@ -31,14 +33,14 @@ final class BufferedWatchStream implements WatchStream, Closeable {
 
     /** @param whenOver gets this stream when it has failed or was closed */
     BufferedWatchStream(Vertx vertx, WatchFailover source, Consumer<WatchStream> whenOver) {
-        this.context = (ContextInternal) vertx.getOrCreateContext();
+        this.context = vertx.getOrCreateContext();
         this.source = source;
         this.whenOver = whenOver;
     }
 
     /** Makes the stream end with the verticle or the Vert.x that it was made in, as its timers do. */
     void closeWithContext() {
-        context.closeFuture().add(this);
+        VertxContexts.addCloseHook(context, this);
     }
 
     @Override
@@ -91,15 +93,15 @@ final class BufferedWatchStream implements WatchStream, Closeable {
     private void release() {
         waiting.clear();
         source.close();
-        context.closeFuture().remove(this);
+        VertxContexts.removeCloseHook(context, this);
         whenOver.accept(this);
     }
 
     private WatchStream then(Runnable change) {
-        if (Vertx.currentContext() == context && context.inThread()) {
+        if (VertxContexts.isRunningOn(context)) {
             change.run();
             deliver();
-        } else if (!context.nettyEventLoop().isShuttingDown()) {
+        } else if (!VertxNetty.eventLoop(context).isShuttingDown()) {
             context.runOnContext(v -> {
                 change.run();
                 deliver();
@@ -137,7 +139,7 @@ final class BufferedWatchStream implements WatchStream, Closeable {
         try {
             handler.handle(event);
         } catch (RuntimeException | Error thrown) {
-            context.reportException(thrown);
+            VertxContexts.reportException(context, thrown);
         }
     }
 

@@ -4,6 +4,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.FreshNames;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.runtime.WebRequests;
 import io.vertx.core.Context;
@@ -20,7 +21,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.client.HttpResponse;
 import java.io.IOException;
@@ -111,7 +111,7 @@ final class HttpTransport {
         this.routing = options.routeByKey() && all.size() > 1
                 ? new KeyRouting(all, endpoint -> ask(endpoint, KeyRouting.RANGES), HttpTransport::nanoTime)
                 : null;
-        this.batchContext = options.batching() ? ((VertxInternal) vertx).createEventLoopContext() : null;
+        this.batchContext = options.batching() ? VertxContexts.create(vertx) : null;
         this.outboxes =
                 batchContext == null ? null : new Outboxes(this, new VertxScheduler(vertx, batchContext, CLOCK));
     }

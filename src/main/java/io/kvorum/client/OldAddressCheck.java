@@ -1,10 +1,10 @@
 package io.kvorum.client;
 
+import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
 final class OldAddressCheck {
     private static final long INTERVAL_MILLIS = 1000;
 
-    private final VertxInternal vertx;
+    private final Vertx vertx;
     private final AddressCache addresses;
     private final BiFunction<Endpoint, SocketAddress, Future<?>> askHealth;
     private final Map<Server, Set<HttpConnection>> open = new HashMap<>();
@@ -29,7 +29,7 @@ final class OldAddressCheck {
 
     /** @param askHealth fails when nobody answers at the address */
     OldAddressCheck(Vertx vertx, AddressCache addresses, BiFunction<Endpoint, SocketAddress, Future<?>> askHealth) {
-        this.vertx = (VertxInternal) vertx;
+        this.vertx = vertx;
         this.addresses = addresses;
         this.askHealth = askHealth;
     }
@@ -40,7 +40,7 @@ final class OldAddressCheck {
         synchronized (this) {
             if (open.putIfAbsent(server, new HashSet<>()) == null) {
                 // The timers of the caller's context would end with its verticle.
-                Context own = vertx.createEventLoopContext();
+                Context own = VertxContexts.create(vertx);
                 own.runOnContext(now -> checkLater(server));
             }
             open.get(server).add(connection);

@@ -13,6 +13,8 @@ import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Retention;
 import io.kvorum.runtime.DiskThread;
 import io.kvorum.runtime.StoreThread;
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StoragePorts;
@@ -21,7 +23,6 @@ import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.internal.ContextInternal;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -77,7 +78,7 @@ final class StorageVerticle extends VerticleBase {
         Scheduler scheduler = storeThread != null ? storeThread : new VertxScheduler(vertx, context, clock);
         background = new DiskThread("kvorum-disk-" + settings.nodeId(), owner);
         readers = DiskThread.pool("kvorum-reader-" + settings.nodeId(), READERS, owner);
-        Disk opened = disk.apply(((ContextInternal) context).nettyEventLoop(), owner);
+        Disk opened = disk.apply(VertxNetty.eventLoop(context), owner);
         StoragePorts ports = new StoragePorts(opened, background, clock, scheduler, entropy, tables, readers);
         return onStore(() -> open(ports)).onSuccess(this::serve).onFailure(failure -> endThreads());
     }
@@ -112,7 +113,7 @@ final class StorageVerticle extends VerticleBase {
         if (storeThread == null) {
             return work.get();
         }
-        Promise<T> done = ((ContextInternal) context).promise();
+        Promise<T> done = VertxContexts.promise(context);
         storeThread.execute(() -> Coordinator.guarded(work).onComplete(done));
         return done.future();
     }
