@@ -460,7 +460,7 @@ final class SimCluster implements SimWire.WireSpy {
 
     /** Registers and followed keys have judges of their own. */
     private void notePurge(String key, long deletedMillis, boolean gone) {
-        if (!key.startsWith(Registers.PREFIX) && !WatchLoad.KEYS.contains(key)) {
+        if (!key.startsWith(Registers.PREFIX) && !WatchedKeys.ALL.contains(key)) {
             history.purge(key, deletedMillis, gone);
         }
     }

@@ -234,4 +234,10 @@ record SimSettings(
                                 .put("siblings", siblings)
                                 .put("diskReserveBytes", DISK_RESERVE));
     }
+
+    /** About how long the clients work. */
+    long lengthMillis() {
+        long calls = operations / clients;
+        return 1_000 + calls * (thinkMillis / 2 + 5);
+    }
 }

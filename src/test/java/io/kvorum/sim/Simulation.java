@@ -83,13 +83,7 @@ final class Simulation {
     }
 
     private static List<Fault> faults(long seed, SimSettings settings) {
-        return Fault.draw(new Random(seed + 2), settings, lengthMillis(settings));
-    }
-
-    /** About how long the clients work. */
-    static long lengthMillis(SimSettings settings) {
-        long calls = settings.operations() / settings.clients();
-        return 1_000 + calls * (settings.thinkMillis() / 2 + 5);
+        return Fault.draw(new Random(seed + 2), settings, settings.lengthMillis());
     }
 
     /**
@@ -118,7 +112,7 @@ final class Simulation {
     }
 
     private static Upgrade upgrade(long seed, SimSettings settings) {
-        return Upgrade.draw(seed, settings, lengthMillis(settings));
+        return Upgrade.draw(seed, settings, settings.lengthMillis());
     }
 
     /** Runs a seed in a cluster that removes old tombstones, without the faults that bring back what they superseded. */
@@ -158,7 +152,7 @@ final class Simulation {
         boolean purges = seed % 4 == 0;
         SimSettings settings =
                 purges ? settings(seed).conditional().purging() : settings(seed).conditional();
-        List<Fault> faults = Fault.drawForRounds(new Random(seed + 2), settings, lengthMillis(settings));
+        List<Fault> faults = Fault.drawForRounds(new Random(seed + 2), settings, settings.lengthMillis());
         faults.removeIf(fault -> purges && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
         Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.done(settings);
         Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
@@ -171,7 +165,7 @@ final class Simulation {
         boolean rounds = seed % 2 == 0;
         SimSettings settings =
                 rounds ? settings(seed).conditional() : settings(seed).purging().ending();
-        List<Fault> faults = Fault.drawWrongClocks(new Random(seed + 2), settings, lengthMillis(settings));
+        List<Fault> faults = Fault.drawWrongClocks(new Random(seed + 2), settings, settings.lengthMillis());
         Simulation simulation = new Simulation(seed, settings, faults, Upgrade.done(settings), log);
         if (rounds) {
             simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
@@ -285,10 +279,10 @@ final class Simulation {
             directoryLister.begin();
         }
         if (conditional != null) {
-            conditional.begin(lengthMillis(settings));
+            conditional.begin(settings.lengthMillis());
         }
         if (watching != null) {
-            watching.begin(lengthMillis(settings));
+            watching.begin(settings.lengthMillis());
         }
         int[] working = {settings.clients()};
         for (int i = 0; i < settings.clients(); i++) {

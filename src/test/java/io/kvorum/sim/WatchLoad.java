@@ -29,9 +29,6 @@ final class WatchLoad {
 
     private static final int LONGEST_TTL_MILLIS = 6_000;
     private static final int LARGEST_SKEW_MILLIS = 500;
-    private static final String LOCK = "a/lock";
-    static final List<String> KEYS =
-            List.of("a/0", "a/b/0", LOCK, "a/1", "a/2", "a/3", "a/4", "a/5", "a/b/1", "a/b/2", "a/00", "b");
     private static final Set<String> WATCH_CALLS =
             Set.of("/internal/subscribe", "/internal/poll", "/internal/sweep", "/internal/replay");
 
@@ -72,7 +69,7 @@ final class WatchLoad {
     }
 
     private SimFollower follower(int number) {
-        String prefix = number == 0 ? "a/" : oneOf("a/", "a/", "a/b/", "a/0", LOCK);
+        String prefix = number == 0 ? "a/" : oneOf("a/", "a/", "a/b/", "a/0", WatchedKeys.LOCK);
         WatchRequest request =
                 new WatchRequest(prefix, !prefix.endsWith("/"), random.nextInt(4) > 0, random.nextBoolean(), null);
         SimFollower follower = new SimFollower(cluster, writes, "follower" + number, request);
@@ -163,8 +160,8 @@ final class WatchLoad {
         String key = anyKey();
         boolean spreads = chance(0.15);
         long nanos = oneOf(2, 20) * MILLI;
-        for (int i = random.nextInt(spreads ? 2 * KEYS.size() : 3); i >= 0; i--) {
-            String written = spreads ? KEYS.get(random.nextInt(KEYS.size())) : key;
+        for (int i = random.nextInt(spreads ? 2 * WatchedKeys.ALL.size() : 3); i >= 0; i--) {
+            String written = spreads ? WatchedKeys.ALL.get(random.nextInt(WatchedKeys.ALL.size())) : key;
             after(random.nextLong(nanos), () -> write(written));
         }
         SimFollower follower = followers.get(1 + random.nextInt(FOLLOWERS - 1));
@@ -184,7 +181,7 @@ final class WatchLoad {
                 chance(0.15) ? QuorumLevel.ONE : null,
                 chance(0.7),
                 false);
-        boolean isConditional = key.equals(LOCK) && plan.keepsReservedKeys();
+        boolean isConditional = key.equals(WatchedKeys.LOCK) && plan.keepsReservedKeys();
         writes.begin(anyNode(), key, isConditional ? how.w(null).conditionally() : how);
     }
 
@@ -226,7 +223,7 @@ final class WatchLoad {
     }
 
     private String anyKey() {
-        return KEYS.get(random.nextInt(chance(hotKeys) ? 3 : KEYS.size()));
+        return WatchedKeys.ALL.get(random.nextInt(chance(hotKeys) ? 3 : WatchedKeys.ALL.size()));
     }
 
     private SimNode anyNode() {

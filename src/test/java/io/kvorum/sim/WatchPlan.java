@@ -30,7 +30,7 @@ record WatchPlan(SimSettings settings, List<Fault> faults, Upgrade upgrade, long
         boolean purges = seed % 6 == 4;
         SimSettings settings = settings(SimSettings.draw(random), seed % 12 == 0, purges);
         boolean losesWrites = seed % 5 == 0 && !purges;
-        long lengthMillis = Simulation.lengthMillis(settings);
+        long lengthMillis = settings.lengthMillis();
         List<Fault> faults = Fault.draw(random, settings, lengthMillis);
         faults.addAll(Fault.draw(
                 random,
