@@ -101,7 +101,9 @@ final class NemesisCluster implements Cluster, AutoCloseable {
 
     /** Engines alternate. The repair mode, which runs draw, decides which of them gets the small disk. */
     private String engine(int number, int smallDiskNode) {
-        return (number + smallDiskNode + settings.repair().ordinal()) % 2 == 0 ? "disk" : "memory";
+        return (number + smallDiskNode + (settings.repair() == RepairMode.BLOCKING ? 1 : 0)) % 2 == 0
+                ? "disk"
+                : "memory";
     }
 
     private NemesisNode node(int number, String engine) {
