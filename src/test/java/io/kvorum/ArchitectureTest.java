@@ -384,7 +384,7 @@ class ArchitectureTest {
         for (Path room : sources().stream().map(Path::getParent).distinct().toList()) {
             Path info = room.resolve("package-info.java");
             assertThat(info).exists();
-            if (ROOMS.contains(room.getFileName().toString())) {
+            if (room.getParent().endsWith("io/kvorum")) {
                 assertThat(info).content().contains("Room rule:");
             }
         }

@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.command.CliException;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.json.Utf8;
 import java.io.IOException;

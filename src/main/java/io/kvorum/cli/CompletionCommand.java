@@ -1,5 +1,7 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.failure.FailureCode.Exit;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;

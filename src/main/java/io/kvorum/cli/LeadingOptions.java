@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.command.Target;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

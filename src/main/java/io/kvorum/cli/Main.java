@@ -1,5 +1,38 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.accounts.TokenCommand;
+import io.kvorum.cli.accounts.TokenCreateCommand;
+import io.kvorum.cli.backup.BackupCommand;
+import io.kvorum.cli.backup.BackupsCommand;
+import io.kvorum.cli.backup.ExportCommand;
+import io.kvorum.cli.backup.ImportCommand;
+import io.kvorum.cli.backup.RestoreCommand;
+import io.kvorum.cli.cluster.ClusterCommand;
+import io.kvorum.cli.cluster.ExplainCommand;
+import io.kvorum.cli.cluster.HealthCommand;
+import io.kvorum.cli.cluster.SetCommand;
+import io.kvorum.cli.cluster.StatusCommand;
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.CredentialOptions;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.Failures;
+import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.keys.AddCommand;
+import io.kvorum.cli.keys.CountCommand;
+import io.kvorum.cli.keys.DeleteCommand;
+import io.kvorum.cli.keys.ExpireCommand;
+import io.kvorum.cli.keys.GetCommand;
+import io.kvorum.cli.keys.ListCommand;
+import io.kvorum.cli.keys.PutCommand;
+import io.kvorum.cli.keys.TakeCommand;
+import io.kvorum.cli.locks.LockCommand;
+import io.kvorum.cli.server.NodeLauncher;
+import io.kvorum.cli.server.ServerCommand;
+import io.kvorum.cli.server.ServerLauncher;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.StandardOutput;
+import io.kvorum.cli.terminal.Terminal;
+import io.kvorum.cli.watch.WatchCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.security.Security;
@@ -26,7 +59,7 @@ public final class Main {
     }
 
     /** A command line whose {@code server} command runs this launcher. */
-    static Main create(ServerLauncher launcher) {
+    public static Main create(ServerLauncher launcher) {
         return new Main(launcher);
     }
 
@@ -82,7 +115,7 @@ public final class Main {
      *
      * @return its exit status, one of {@code FailureCode.Exit}
      */
-    int run(Console console, String... args) {
+    public int run(Console console, String... args) {
         Failures failures = new Failures(console);
         CommandLine root = isServer(args) ? serverCommandLine(console) : commandLineFor(console, args);
         return root.setOut(console.outWriter())

@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.kvorum.cli.server.Logging;
 
 /**
  * Keeps Logback from reading its XML configuration in a process of the {@code server} command, which {@link Logging#configure}

@@ -1,5 +1,7 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode.Exit;

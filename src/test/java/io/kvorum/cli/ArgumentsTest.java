@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.kvorum.cli.command.CliException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

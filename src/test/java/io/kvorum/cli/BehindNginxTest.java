@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest.Outcome;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.BatchOutcome;
 import io.kvorum.client.BatchRequest;
 import io.kvorum.client.GetOptions;

@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cli.terminal.Console;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,6 +2,8 @@ package io.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cli.server.ServerLauncher;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.FakeHttpNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -17,10 +19,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs commands in this process against a fake node, with their streams caught. */
 @ExtendWith(VertxExtension.class)
-abstract class CliTest {
+public abstract class CliTest {
     private static Vertx vertx;
-    FakeHttpNode node;
-    byte[] stdin = new byte[0];
+    protected FakeHttpNode node;
+    protected byte[] stdin = new byte[0];
 
     @BeforeAll
     static void shareVertx(Vertx provided) {
@@ -32,20 +34,20 @@ abstract class CliTest {
         node = FakeHttpNode.start(vertx);
     }
 
-    FakeHttpNode anotherNode() {
+    protected FakeHttpNode anotherNode() {
         return FakeHttpNode.start(vertx);
     }
 
     /** Runs a command with {@code KVORUM_SERVER} set to the fake node. */
-    Outcome run(String... args) {
+    protected Outcome run(String... args) {
         return run(Map.of("KVORUM_SERVER", node.endpoint()), args);
     }
 
-    Outcome run(Map<String, String> env, String... args) {
+    protected Outcome run(Map<String, String> env, String... args) {
         return run(serverArgs -> 0, env, args);
     }
 
-    Outcome run(ServerLauncher launcher, Map<String, String> env, String... args) {
+    protected Outcome run(ServerLauncher launcher, Map<String, String> env, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = Console.of(new ByteArrayInputStream(stdin), out, err, env);
@@ -55,23 +57,23 @@ abstract class CliTest {
 
     /** How a command ended. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Outcome(int exit, byte[] bytes, String err) {
-        String out() {
+    public record Outcome(int exit, byte[] bytes, String err) {
+        public String out() {
             return new String(bytes, StandardCharsets.UTF_8);
         }
 
-        List<String> lines() {
+        public List<String> lines() {
             return out().lines().toList();
         }
 
-        Outcome succeeded() {
+        public Outcome succeeded() {
             assertThat(err).isEmpty();
             assertThat(exit).isZero();
             return this;
         }
 
         /** Failed with one line on stderr, and nothing but {@code kvorum: ... (code)}. */
-        Outcome failed(int expectedExit, String code) {
+        public Outcome failed(int expectedExit, String code) {
             assertThat(err).startsWith("kvorum: ").endsWith(" (" + code + ")\n");
             assertThat(new ArrayList<>(err.lines().toList())).hasSize(1);
             assertThat(exit).isEqualTo(expectedExit);

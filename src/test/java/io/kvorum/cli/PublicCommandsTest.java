@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import io.kvorum.cli.server.Logging;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.config.LogFormat;
 import io.kvorum.testing.PublicList;
 import io.vertx.core.json.JsonObject;

@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.released.LwwKeys;
 import io.kvorum.released.Release;
 import io.kvorum.released.ReleasedFiles;

@@ -9,6 +9,8 @@ import io.kvorum.access.Accounts;
 import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
 import io.kvorum.access.Tokens;
+import io.kvorum.cli.cluster.WaitOption;
+import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.failure.Outcome;
 import io.kvorum.testing.Java;

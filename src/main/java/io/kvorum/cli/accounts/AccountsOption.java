@@ -1,0 +1,91 @@
+package io.kvorum.cli.accounts;
+
+import io.kvorum.access.Account;
+import io.kvorum.access.Accounts;
+import io.kvorum.access.AccountsCodec;
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.FileReplacement;
+import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.config.ConfigException;
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.NamedFile;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** The file of accounts that a {@code token} command works on. */
+final class AccountsOption {
+    private static final String VARIABLE = "KVORUM_ACCESS_ACCOUNTS_FILE";
+    private static final String DEFAULT = "accounts.json";
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description =
+                    "The accounts (env " + VARIABLE + ", else access.accountsFile of --conf, else " + DEFAULT + ").")
+    private String file;
+
+    @Option(names = "--conf", paramLabel = "FILE", description = "A node's configuration file (env KVORUM_CONF).")
+    private String conf;
+
+    NamedFile find(Console console) {
+        String variable = console.env().getOrDefault(VARIABLE, "");
+        String path = file != null ? TypedPath.asText(file) : variable.isEmpty() ? configured(console) : variable;
+        return NamedFile.open("The accounts file", path);
+    }
+
+    private String configured(Console console) {
+        String path = conf != null ? conf : console.env().getOrDefault("KVORUM_CONF", "");
+        if (path.isEmpty()) {
+            return DEFAULT;
+        }
+        try {
+            return Objects.requireNonNullElse(
+                    ConfigLoader.load(Optional.of(TypedPath.of(path)), console.env(), Map.of())
+                            .access()
+                            .accountsFile(),
+                    DEFAULT);
+        } catch (ConfigException e) {
+            throw new CliException(Exit.USAGE, "usage", e.getMessage() + "; mend that, or name the accounts by --file");
+        }
+    }
+
+    /** An empty file has no accounts: somebody made it beforehand, to give it its owner. */
+    static Accounts read(NamedFile file) {
+        if (Files.notExists(file.path())) {
+            throw file.unusable("there is no such file; --file names another, and kvorum token create makes one");
+        }
+        String text = file.read();
+        try {
+            return text.isBlank() ? Accounts.NONE : AccountsCodec.decode(text);
+        } catch (IllegalArgumentException e) {
+            throw file.unusable(e.getMessage());
+        }
+    }
+
+    /** Adds or replaces one account, which is chosen while no other command can change the file. */
+    static void change(NamedFile file, Console console, Function<Accounts, Account> choice) {
+        FileFailures.named("Changing", file.path().toString(), () -> {
+            try (FileReplacement replacement = FileReplacement.locked(file.path(), PATIENCE)) {
+                Accounts before = Files.notExists(file.path()) ? Accounts.NONE : read(file);
+                replacement.commit(AccountsCodec.encode(before.withSuccessor(choice.apply(before))));
+            }
+        });
+        file.exposure().ifPresent(warning -> console.tell("warning: " + warning));
+    }
+
+    /** Who runs the command, for the trail. */
+    static String user(Console console) {
+        String user = System.getProperty("user.name");
+        String behind = console.env().getOrDefault("SUDO_USER", "");
+        return behind.isBlank() || behind.equals(user) ? user : behind + " as " + user;
+    }
+}

@@ -1,0 +1,2 @@
+/** The {@code token} commands, which edit the accounts file. */
+package io.kvorum.cli.accounts;

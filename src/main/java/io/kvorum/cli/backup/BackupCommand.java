@@ -1,0 +1,220 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.FileReplacement;
+import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Progress;
+import io.kvorum.cli.terminal.Terminal;
+import io.kvorum.cli.transfer.BackupWriter;
+import io.kvorum.cli.transfer.ExportRun;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.SystemClock;
+import io.vertx.core.Future;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "backup",
+        description = "Write all keys and values of the running cluster to a file for kvorum restore.",
+        exitCodeList = {
+            "0:the backup is complete",
+            "1:the file could not be written, or the account may not read all keys",
+            ExitStatusHelp.USAGE,
+            "3:with --partial: the backup was written, and may lack keys",
+            "4:the cluster has no lists yet: it is being upgraded",
+            "5:no node or too few replicas answered; there is no new backup"
+        },
+        footer = {
+            "%nThe file is there when it is complete: until then it has another name.",
+            "A new one is readable by its owner alone; one that is replaced keeps its mode.",
+            "%nExamples:",
+            "  kvorum backup monday.backup",
+            "  kvorum backup users.backup --prefix user:",
+            "  kvorum backup --dir /backups --keep 14",
+            "  kvorum backup rescue.backup --r one",
+            "  kvorum backup rescue.backup --partial",
+            "  kvorum backup | gzip > monday.backup.gz"
+        })
+public final class BackupCommand extends ClientCommand {
+    private static final String STANDARD_OUTPUT = "-";
+    private static final int DEFAULT_KEEP = 7;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Where to write; without it, or with -, to standard output.")
+    private String file = STANDARD_OUTPUT;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
+    private String prefix = "";
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Write a file named by the time into this directory, verify it, and then remove old ones.")
+    private String directory;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "With --dir: how many backups stay (default " + DEFAULT_KEEP + ").")
+    private Integer keep;
+
+    @Option(
+            names = "--metrics-file",
+            paramLabel = "FILE",
+            description = "With --dir: write the time of the newest backup here, for Prometheus's node_exporter.")
+    private String metricsFile;
+
+    @Mixin
+    private ReadQuorumOption r;
+
+    @Option(
+            names = "--partial",
+            description = "If some keys have too few replicas, take what the other nodes hold, and mark the backup as"
+                    + " partial. It replaces no file.")
+    private boolean partial;
+
+    /** Of the backup that was written. */
+    private boolean incomplete;
+
+    private long written;
+
+    public BackupCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        if (directory != null) {
+            toDirectory();
+            return;
+        }
+        if (keep != null || metricsFile != null) {
+            throw usage("--keep and --metrics-file need --dir");
+        }
+        boolean toFile = !file.equals(STANDARD_OUTPUT);
+        if (partial && toFile && Files.isRegularFile(TypedPath.of(file))) {
+            throw usage(file + " exists, and a partial backup must not replace a whole one; give another name");
+        }
+        askOften(r.applied(
+                this::quorum,
+                "--partial takes what the nodes that live have",
+                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                    if (toFile) {
+                        toFile(cluster);
+                    } else {
+                        backup(cluster, console().out());
+                    }
+                })));
+        if (incomplete) {
+            throw CliException.incomplete("The backup was written, but is partial");
+        }
+    }
+
+    private void toDirectory() {
+        if (directory.isEmpty() || !file.equals(STANDARD_OUTPUT)) {
+            throw usage("--dir takes a directory and chooses the name of the file, so give no FILE");
+        }
+        if (partial) {
+            throw usage("A partial backup must not push out a whole one; give a FILE instead of --dir");
+        }
+        int count = Objects.requireNonNullElse(keep, DEFAULT_KEEP);
+        if (count < 1) {
+            throw usage("--keep must be at least 1, found " + count);
+        }
+        // Also before the run, so that a job which never succeeds has a metric to alert on.
+        writeMetrics();
+        askOften(r.applied(
+                this::quorum,
+                "backup FILE --partial takes what the nodes that live have",
+                cluster -> FileFailures.named("Writing to", directory, () -> {
+                    Path added = BackupDirectory.of(directory).add(out -> backup(cluster, out), count, this::warn);
+                    writeMetrics();
+                    console().println(summary() + " to " + added.getFileName());
+                })));
+    }
+
+    /** Broken monitoring must not cost a backup. */
+    private void writeMetrics() {
+        if (metricsFile == null) {
+            return;
+        }
+        try {
+            FileFailures.named("Writing", metricsFile, () -> {
+                Instant lastSuccess = BackupDirectory.of(directory).lastSuccess(prefix);
+                BackupMetrics.write(TypedPath.of(metricsFile), directory, prefix, lastSuccess);
+            });
+        } catch (CliException e) {
+            warn(e.getMessage());
+        }
+    }
+
+    private void warn(String sentence) {
+        console().tell("warning: " + sentence);
+    }
+
+    private String summary() {
+        return "backed up " + Writing.keys(written) + Writing.under(prefix)
+                + (incomplete ? ", as a partial backup" : "");
+    }
+
+    private void toFile(ClusterCalls cluster) throws IOException {
+        Path path = TypedPath.of(file);
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            try (OutputStream device = Files.newOutputStream(path)) {
+                backup(cluster, Terminal.guarded(device, path));
+            }
+            return;
+        }
+        try (FileReplacement replacement = FileReplacement.unlocked(path)) {
+            backup(cluster, replacement.stream());
+            replacement.commit();
+            console().println(summary());
+        }
+    }
+
+    private void backup(ClusterCalls cluster, OutputStream out) throws IOException {
+        cluster.whenPartial(() -> {
+            throw new CliException(
+                    Exit.ERROR,
+                    FailureCode.FORBIDDEN.code(),
+                    "A backup holds all keys" + Writing.under(prefix)
+                            + ", and this account may read only some. Use one made with --read '" + prefix
+                            + "', or give a --prefix that it may read");
+        });
+        if (partial) {
+            cluster.acceptTooFewReplicas();
+        }
+        Future<Long> total =
+                console().watched() && !partial ? cluster.count(prefix) : Future.failedFuture("not counted");
+        try (Progress progress = new Progress(
+                console(),
+                keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN,
+                "This is no backup: begin again")) {
+            String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
+            BackupWriter backup = new BackupWriter(new BufferedOutputStream(out, 1 << 16), now, prefix);
+            written = new ExportRun(cluster, progress).run(prefix, null, backup);
+            incomplete = backup.isIncomplete();
+            progress.done();
+            if (written == 0 && !prefix.isEmpty()) {
+                progress.warn("there are no keys" + Writing.under(prefix));
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.DurationOption;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.failure.FailureCode.Exit;
+import java.nio.file.Files;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Commands for backup files. The image has no ls, cat or sleep, so these also get a backup out of a pod. */
+@Command(
+        name = "backups",
+        description = "List, verify and copy out backup files. No node is needed.",
+        exitCodeList = {"0:done", BackupsCommand.UNREADABLE, ExitStatusHelp.USAGE, "3:the backup is partial"},
+        footer = {
+            "%nExamples:",
+            "  kvorum backups list /backups",
+            "  kvorum backups cat /backups > latest.backup",
+            "  kvorum backups verify latest.backup"
+        })
+public final class BackupsCommand {
+    static final String UNREADABLE = "1:the backup is missing, damaged or cannot be read";
+    static final String PATH = "A backup, or a directory of backup --dir for its newest; - reads standard input.";
+
+    @Command(
+            name = "list",
+            description = "List the backups that backup --dir has written, oldest first.",
+            exitCodeList = {"0:the backups were listed", "1:the directory cannot be read", ExitStatusHelp.USAGE},
+            footer = {"%nExample:", "  kvorum backups list /backups"})
+    public static final class Listing implements Runnable {
+        private final Console console;
+
+        @Parameters(paramLabel = "DIR", description = "The directory.")
+        private String directory;
+
+        public Listing(Console console) {
+            this.console = console;
+        }
+
+        @Override
+        public void run() {
+            FileFailures.named("Reading", directory, () -> {
+                Table table = new Table("NAME", "BYTES", "PREFIX");
+                for (BackupDirectory.Backup backup :
+                        BackupDirectory.of(directory).list()) {
+                    String prefix = Objects.requireNonNullElse(backup.prefix(), "(unreadable)");
+                    table.row(backup.file().getFileName(), Files.size(backup.file()), prefix.isEmpty() ? null : prefix);
+                }
+                console.println(table.toString());
+            });
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = "Check that a backup is whole and unchanged.",
+            exitCodeList = {"0:the backup is whole", UNREADABLE, ExitStatusHelp.USAGE, "3:the backup is partial"},
+            footer = {"%nExample:", "  kvorum backups verify monday.backup"})
+    public static final class Verify implements Runnable {
+        private final Console console;
+
+        @Parameters(paramLabel = "PATH", description = PATH)
+        private String path;
+
+        public Verify(Console console) {
+            this.console = console;
+        }
+
+        @Override
+        public void run() {
+            FileFailures.named("Verifying", Input.name(path), () -> {
+                try (Input input = Input.open(BackupDirectory.resolve(path, console), console)) {
+                    BackupReader backup = new BackupReader(input.stream());
+                    console.println("verified " + Writing.keys(backup.verify()) + Writing.under(backup.prefix())
+                            + ", backed up at " + backup.created());
+                    if (backup.isIncomplete()) {
+                        throw CliException.incomplete("The backup is partial");
+                    }
+                }
+            });
+        }
+    }
+
+    @Command(
+            name = "cat",
+            description = "Copy a backup to standard output, as through kubectl exec. Verify the copy afterwards.",
+            exitCodeList = {"0:the file was copied", "1:the file could not be copied", ExitStatusHelp.USAGE},
+            footer = {"%nExample:", "  kvorum backups cat /backups > latest.backup"})
+    public static final class Cat implements Runnable {
+        private final Console console;
+
+        @Parameters(paramLabel = "PATH", description = PATH)
+        private String path;
+
+        public Cat(Console console) {
+            this.console = console;
+        }
+
+        @Override
+        public void run() {
+            FileFailures.named("Copying", Input.name(path), () -> {
+                try (Input input = Input.open(BackupDirectory.resolve(path, console), console)) {
+                    input.stream().transferTo(console.out());
+                    console.out().flush();
+                }
+            });
+        }
+    }
+
+    @Command(
+            name = "sleep",
+            description = "Do nothing for a while. This keeps a pod that mounts the backups alive for kubectl exec.",
+            exitCodeList = {"0:the time is over", ExitStatusHelp.USAGE, "143:SIGTERM ended it"},
+            footer = {"%nExample:", "  kvorum backups sleep 1h"})
+    public static final class Sleep implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(paramLabel = "TIME", description = "How long: 30m, 1h, or a number of seconds.")
+        private String time;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            TimeUnit.MILLISECONDS.sleep(DurationOption.read(spec.commandLine(), "TIME", time, TimeUnit.SECONDS)
+                    .toMillis());
+            return Exit.OK;
+        }
+    }
+}

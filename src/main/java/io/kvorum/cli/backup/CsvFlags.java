@@ -1,0 +1,60 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.transfer.CsvOptions;
+import io.kvorum.cli.transfer.CsvOptions.Column;
+import io.kvorum.cli.transfer.CsvOptions.Spaces;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Option;
+
+/** The flags of {@code import} that say how a table is read. */
+final class CsvFlags {
+    @Option(names = "--key-column", paramLabel = "NAME", description = "The column of the keys in a CSV (default key).")
+    private String key;
+
+    @Option(
+            names = "--value-column",
+            paramLabel = "NAME",
+            description = "The column of the values in a CSV (default value).")
+    private String value;
+
+    @Option(names = "--ttl-column", paramLabel = "NAME", description = "The column that says how long a value lives.")
+    private String ttl;
+
+    @Option(names = "--expires-column", paramLabel = "NAME", description = "The column that says when a value ends.")
+    private String expires;
+
+    @Option(names = "--type-column", paramLabel = "NAME", description = "The column of the content types.")
+    private String type;
+
+    @Option(
+            names = "--ignore-column",
+            paramLabel = "NAME",
+            description = "A column to leave out without a warning, even if it is named like TTL; repeatable.")
+    private List<String> ignored = new ArrayList<>();
+
+    @Option(
+            names = "--spaces",
+            paramLabel = "trim|keep",
+            description = "What becomes of spaces around a cell that is not in quotes.")
+    private Spaces spaces;
+
+    /** Whether the heading of the TTLs says that they are milliseconds, as Redis's PTTL does. */
+    boolean namesTtlInMillis() {
+        return ttl != null && ttl.strip().matches("(?i)pttl|.*(ttl|[^a-z])(ms|millis|milliseconds)[^a-z]?");
+    }
+
+    CsvOptions options() {
+        Map<Column, String> columns = new EnumMap<>(Column.class);
+        columns.put(Column.KEY, key);
+        columns.put(Column.VALUE, value);
+        columns.put(Column.TTL, ttl);
+        columns.put(Column.EXPIRES, expires);
+        columns.put(Column.CONTENT_TYPE, type);
+        columns.values().removeIf(Objects::isNull);
+        return new CsvOptions(columns, ignored, spaces);
+    }
+}

@@ -1,0 +1,148 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Progress;
+import io.kvorum.cli.terminal.ReaderGoneException;
+import io.kvorum.cli.terminal.Terminal;
+import io.kvorum.cli.transfer.ExportRun;
+import io.kvorum.cli.transfer.LineSink;
+import io.kvorum.cli.transfer.ReplacingSink;
+import io.kvorum.cli.transfer.ResumePoint;
+import io.kvorum.cli.transfer.Sink;
+import io.kvorum.json.Utf8;
+import io.kvorum.runtime.OwnerOnly;
+import io.vertx.core.Future;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "export",
+        description = "Write keys and their values to a file, one JSON object a line. kvorum import takes it.",
+        exitCodeList = {
+            "0:all keys that the account may read were written",
+            "1:refused by the node, or the file could not be written or resumed",
+            ExitStatusHelp.USAGE,
+            "4:the cluster has no lists yet: it is being upgraded",
+            "5:no node or too few replicas answered; --resume goes on"
+        },
+        footer = {
+            "%nA new file is readable by its owner alone; one that is replaced keeps its mode.",
+            "%nExamples:",
+            "  kvorum export keys.ndjson",
+            "  kvorum export --prefix user: | jq -r .key",
+            "  kvorum export keys.ndjson --resume"
+        })
+public final class ExportCommand extends ClientCommand {
+    private static final String STANDARD_OUTPUT = "-";
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Where to write; without it, or with -, to standard output.")
+    private String file = STANDARD_OUTPUT;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
+    private String prefix = "";
+
+    @Option(names = "--resume", description = "Go on with a FILE whose export was interrupted.")
+    private boolean resume;
+
+    @Mixin
+    private ReadQuorumOption r;
+
+    public ExportCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        boolean toFile = !file.equals(STANDARD_OUTPUT);
+        if (resume && !toFile) {
+            throw usage("--resume needs the FILE that was begun");
+        }
+        askOften(r.applied(
+                this::quorum,
+                "--r one takes what the nodes that live have",
+                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                    if (toFile) {
+                        toFile(cluster);
+                    } else {
+                        export(cluster, null, lines(console().out()));
+                    }
+                })));
+    }
+
+    private void toFile(ClusterCalls cluster) throws IOException {
+        Path path = TypedPath.of(file);
+        ResumePoint begin = resume && Files.exists(path) ? ResumePoint.find(path) : ResumePoint.BEGINNING;
+        if (begin.lastKey() != null && !begin.lastKey().startsWith(prefix)) {
+            throw usage(file + " holds keys that do not begin with \"" + prefix
+                    + "\": name the prefix that it was begun with");
+        }
+        try (FileChannel channel = OwnerOnly.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            Sink lines = lines(Terminal.guarded(Channels.newOutputStream(channel), path));
+            // Pipes and devices have no length.
+            Sink sink = Files.isRegularFile(path) ? new ReplacingSink(channel, begin.length(), lines) : lines;
+            long keys = export(cluster, begin.lastKey(), sink);
+            if (begin.firstKey() != null) {
+                warnOfEarlierKeys(cluster, begin.firstKey());
+            }
+            console().println("exported " + Writing.keys(keys));
+        }
+    }
+
+    /** No error, for such keys may have been written since the export began. */
+    private void warnOfEarlierKeys(ClusterCalls cluster, String first) throws IOException {
+        String firstNow = ExportRun.firstKey(cluster, prefix);
+        if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
+            console()
+                    .tell("warning: " + file + " lacks keys that come before its first. If it was begun with another"
+                            + " --prefix, export again without --resume");
+        }
+    }
+
+    private static Sink lines(OutputStream out) {
+        return new LineSink(new BufferedOutputStream(out, 1 << 16));
+    }
+
+    private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
+        cluster.whenPartial(() -> console().tell("warning: only the keys that this account may read are exported"));
+        // How many came before, a resumed export does not know.
+        Future<Long> total =
+                console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");
+        String goOn = file.equals(STANDARD_OUTPUT)
+                ? "What was written holds whole lines but the last"
+                : "The same command with --resume goes on";
+        try (Progress progress = new Progress(
+                console(), keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN, goOn)) {
+            long keys = run(new ExportRun(cluster, progress), progress, after, sink);
+            progress.done();
+            return keys;
+        }
+    }
+
+    private long run(ExportRun run, Progress progress, String after, Sink sink) throws IOException {
+        try {
+            return run.run(prefix, after, sink);
+        } catch (ReaderGoneException e) {
+            progress.done();
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Progress;
+import io.kvorum.cli.transfer.ImportRun;
+import io.kvorum.cli.transfer.ImportRun.Mode;
+import io.kvorum.cli.transfer.Items;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.SystemClock;
+import java.io.IOException;
+
+/** What import and restore have in common: keys from a file into a cluster, and what became of them. */
+public final class Writing {
+    private Writing() {}
+
+    /** So many of them in words. */
+    public static String keys(long count) {
+        return count == 1 ? "1 key" : count + " keys";
+    }
+
+    /** Goes on after "keys"; empty for the empty prefix. */
+    static String under(String prefix) {
+        return prefix.isEmpty() ? "" : " with the prefix \"" + prefix + "\"";
+    }
+
+    /** How many keys were written, and how many skipped. */
+    static String outcome(ImportRun run) {
+        return keys(run.keys())
+                + (run.existing() == 0 ? "" : ", kept " + run.existing() + " that had a value")
+                + (run.ended() == 0 ? "" : ", and skipped " + run.ended() + " that had ended");
+    }
+
+    /**
+     * Writes all keys.
+     *
+     * @param goOn what to do when it ends too early, a sentence
+     * @return the run, which has counted them
+     */
+    static ImportRun write(ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn)
+            throws IOException {
+        try (Progress progress = new Progress(console, keys -> input.part(), goOn)) {
+            ImportRun run = new ImportRun(cluster, progress, new SystemClock(), mode);
+            run.run(items);
+            progress.done();
+            items.warnings().forEach(progress::warn);
+            if (run.refused() > 0) {
+                throw new CliException(
+                        Exit.ERROR,
+                        "not_taken",
+                        (mode == Mode.DRY_RUN ? "Nothing was written" : "Written: " + outcome(run))
+                                + "; not taken, as told above: " + run.refused());
+            }
+            return run;
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.cli.terminal.Table;
+import io.kvorum.client.RawClient;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "cluster",
+        description = "See and change the members, N, W, R and the zones; see the ring, and who holds a key.",
+        exitCodeList = {
+            "0:done",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:no member has this id",
+            "4:the change contradicts the member list",
+            ExitStatusHelp.CHANGE_UNFINISHED
+        },
+        footer = {
+            "%nExamples:",
+            "  kvorum cluster nodes",
+            "  kvorum cluster set --n 5 --wait",
+            "  kvorum cluster join node4 localhost:8083",
+            "  kvorum cluster leave node4 --wait",
+            "  kvorum cluster owners hello"
+        })
+public final class ClusterCommand {
+    /** The last one only where a node has a zone. */
+    private static final String[] MEMBER = {"ID", "ADDRESS", "SELF", "REACHABLE", "LAST-CONTACT", "ZONE"};
+
+    /** A command whose answer is JSON that can also be shown as a table. */
+    private abstract static class Show extends ClientCommand {
+        @Mixin
+        private Format.Choice output;
+
+        Show(Console console) {
+            super(console);
+        }
+
+        void show(JsonObject answer, Table table) {
+            console().println(output.json() ? answer.encodePrettily() : table.toString());
+        }
+    }
+
+    /** A command that changes the members, and can wait until they have settled. */
+    private abstract static class Change extends Show {
+        @Mixin
+        private WaitOption wait;
+
+        Change(Console console) {
+            super(console);
+        }
+
+        /** @param safe what may be done once they have settled */
+        void change(Function<RawClient, Future<JsonObject>> request, String safe) {
+            wait.check();
+            JsonObject answer = askRaw(request);
+            show(answer, members(answer));
+            wait.await(console(), target().options(console()), answer, safe);
+        }
+    }
+
+    @Command(
+            name = "nodes",
+            description = "List the members.",
+            exitCodeList = {
+                "0:the members were printed, even if some are unreachable",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
+            footer = {"%nExamples:", "  kvorum cluster nodes", "  kvorum cluster nodes -o json | jq .epoch"})
+    public static final class Nodes extends Show {
+        public Nodes(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            JsonObject answer = askRaw(client -> client.clusterNodes());
+            show(answer, members(answer));
+            List<String> joining = LayoutText.ids(answer, "joining");
+            if (!joining.isEmpty()) {
+                console()
+                        .tell("joining, and no members yet: " + String.join(", ", joining)
+                                + "; see kvorum cluster status");
+            }
+        }
+    }
+
+    @Command(
+            name = "join",
+            description = "Take a node into the cluster. Joining twice is harmless.",
+            exitCodeList = {
+                "0:the node is a member",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "4:the id or the address contradicts the member list",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
+            footer = {
+                "%nExamples:",
+                "  kvorum cluster join node4 localhost:8083",
+                "  kvorum cluster join node4 localhost:8083 --wait"
+            })
+    public static final class Join extends Change {
+        @Parameters(index = "0", paramLabel = "ID", description = "The new member's id.")
+        private String id;
+
+        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Where the members reach it, host:port.")
+        private String address;
+
+        public Join(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            change(client -> client.join(id, address), "the next change is safe");
+        }
+    }
+
+    @Command(
+            name = "leave",
+            description = "Take a node out of the cluster.",
+            exitCodeList = {
+                "0:the node is no member any more",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "3:no member has this id",
+                "4:the cluster cannot let this member go",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
+            footer = {"%nExamples:", "  kvorum cluster leave node4", "  kvorum cluster leave node4 --wait"})
+    public static final class Leave extends Change {
+        @Parameters(paramLabel = "ID", description = "The member's id.")
+        private String id;
+
+        public Leave(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            change(client -> client.leave(id), id + " may be stopped");
+        }
+    }
+
+    @Command(
+            name = "confirm",
+            description = {
+                "Let conditional writes go on after most voters were lost.",
+                "You declare that no node outside the member list runs, or will ever run again with its data. If one does, two"
+                        + " clients can both win the same conditional write."
+            },
+            exitCodeList = {
+                "0:the members are confirmed",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                "4:the members cannot be confirmed as they are, for example because they are too few",
+                ExitStatusHelp.CHANGE_UNFINISHED
+            },
+            footer = {"%nExamples:", "  kvorum cluster confirm", "  kvorum cluster confirm --wait"})
+    public static final class Confirm extends Change {
+        public Confirm(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            change(client -> client.confirm(), "the members are confirmed");
+        }
+    }
+
+    @Command(
+            name = "ring",
+            description = "Show each member's share of the ring; -o json lists every token.",
+            exitCodeList = {
+                "0:the ring was printed",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
+            footer = {"%nExample:", "  kvorum cluster ring"})
+    public static final class Ring extends Show {
+        public Ring(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            JsonObject answer = askRaw(client -> client.ring());
+            JsonObject shares = answer.getJsonObject("shares", new JsonObject());
+            JsonArray tokens = answer.getJsonArray("tokens", new JsonArray());
+            Table table = new Table("NODE", "SHARE", "TOKENS");
+            for (String node : shares.fieldNames()) {
+                long held = tokens.stream()
+                        .filter(token -> node.equals(((JsonObject) token).getString("node")))
+                        .count();
+                table.row(node, String.format(Locale.ROOT, "%.1f%%", shares.getDouble(node) * 100), held);
+            }
+            show(answer, table);
+        }
+    }
+
+    @Command(
+            name = "owners",
+            description = "List the replicas of a key, the preferred one first.",
+            exitCodeList = {
+                "0:the replicas were printed, whether the key has a value or not",
+                ExitStatusHelp.REFUSED,
+                ExitStatusHelp.USAGE,
+                ExitStatusHelp.NO_ANSWER
+            },
+            footer = {"%nExample:", "  kvorum cluster owners hello"})
+    public static final class Owners extends Show {
+        @Mixin
+        private KeyArgument argument;
+
+        public Owners(Console console) {
+            super(console);
+        }
+
+        @Override
+        protected void execute() {
+            JsonObject answer = askRaw(client -> client.owners(argument.key()));
+            Table table = new Table("ID", "ADDRESS", "SELF", "REACHABLE");
+            for (Object owner : answer.getJsonArray("owners", new JsonArray())) {
+                JsonObject node = (JsonObject) owner;
+                table.row(node.getString("id"), node.getString("address"), yes(node, "self"), yes(node, "reachable"));
+            }
+            show(answer, table);
+        }
+    }
+
+    private static Table members(JsonObject answer) {
+        JsonArray nodes = answer.getJsonArray("nodes", new JsonArray());
+        boolean hasZones = nodes.stream().anyMatch(member -> ((JsonObject) member).containsKey("zone"));
+        int columns = hasZones ? MEMBER.length : MEMBER.length - 1;
+        Table table = new Table(Arrays.copyOf(MEMBER, columns));
+        for (Object member : nodes) {
+            JsonObject node = (JsonObject) member;
+            Object[] cells = {
+                node.getString("id"),
+                node.getString("address"),
+                yes(node, "self"),
+                yes(node, "reachable"),
+                node.getString("lastContact"),
+                node.getString("zone")
+            };
+            table.row(Arrays.copyOf(cells, columns));
+        }
+        return table;
+    }
+
+    private static String yes(JsonObject node, String member) {
+        return node.getBoolean(member, false) ? "yes" : "no";
+    }
+}

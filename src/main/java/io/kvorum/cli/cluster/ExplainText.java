@@ -1,0 +1,116 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.terminal.Figures;
+import io.kvorum.cli.terminal.Table;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The answer of {@code /cluster/explain/:key} for people. */
+final class ExplainText {
+    private static final int VALUE_CHARACTERS = 40;
+
+    private ExplainText() {}
+
+    static String of(JsonObject answer) {
+        List<String> parts = new ArrayList<>();
+        parts.add(answer.getString("summary"));
+        parts.add(replicas(answer));
+        parts.add(notes(answer));
+        parts.add(walk("Clockwise from the key's hash " + answer.getLong("hash"), answer.getJsonObject("present")));
+        if (answer.getJsonObject("next") != null) {
+            parts.add(walk("After the move", answer.getJsonObject("next")));
+        }
+        parts.removeIf(String::isEmpty);
+        return String.join("\n\n", parts);
+    }
+
+    private static String replicas(JsonObject answer) {
+        Table table = new Table("REPLICA", "STATE", "ETAG", "EXPIRES", "HOLDS");
+        for (JsonObject replica : objects(answer, "replicas")) {
+            String node = replica.getString("node");
+            String state = replica.getString("state");
+            JsonObject record = replica.getJsonObject("record");
+            List<JsonObject> siblings = record == null ? List.of() : objects(record, "siblings");
+            if (siblings.isEmpty()) {
+                table.row(node, state, null, null, state.equals("unknown") ? null : "nothing");
+            }
+            for (JsonObject sibling : siblings) {
+                table.row(node, state, sibling.getString("etag"), sibling.getString("expires"), holds(sibling));
+            }
+            if (record != null && record.getInteger("siblingCount") > siblings.size()) {
+                table.row(
+                        node,
+                        state,
+                        null,
+                        null,
+                        "and " + (record.getInteger("siblingCount") - siblings.size()) + " more");
+            }
+        }
+        return table.toString();
+    }
+
+    private static String holds(JsonObject sibling) {
+        JsonObject value = sibling.getJsonObject("value");
+        if (value == null) {
+            return sibling.getString("kind");
+        }
+        String size = Figures.size(value.getLong("bytes"));
+        if (value.getString("format").equals("base64")) {
+            return size + " of " + Objects.requireNonNullElse(value.getString("contentType"), "bytes");
+        }
+        String text = value.getString("preview");
+        boolean isLong = text.codePointCount(0, text.length()) > VALUE_CHARACTERS;
+        String shown = isLong ? text.substring(0, text.offsetByCodePoints(0, VALUE_CHARACTERS)) : text;
+        return (value.getString("format").equals("json") ? shown : '"' + shown + '"')
+                + (isLong ? "... (" + size + ")" : "");
+    }
+
+    private static String notes(JsonObject answer) {
+        List<String> lines = new ArrayList<>();
+        for (JsonObject replica : objects(answer, "replicas")) {
+            String node = replica.getString("node");
+            JsonObject record = replica.getJsonObject("record");
+            if (record != null) {
+                String promise = record.getString("promise");
+                lines.add(
+                        node + " has the clock " + record.getJsonObject("clock").encode()
+                                + (promise == null ? "" : " and the promise " + promise));
+            } else if (replica.getString("detail") != null) {
+                lines.add(node + " did not tell what it holds: " + replica.getString("detail"));
+            }
+        }
+        for (JsonObject hint : objects(answer, "hints")) {
+            lines.add(hint.getString("keeper") + " keeps a hint for " + hint.getString("replica"));
+        }
+        for (JsonObject silent : objects(answer, "hintsUnknown")) {
+            lines.add(silent.getString("node") + " did not tell which hints it keeps ("
+                    + silent.getString("reason").replace('_', ' ') + ")");
+        }
+        return String.join("\n", lines);
+    }
+
+    private static String walk(String heading, JsonObject layout) {
+        Table table = new Table("TOKEN", "NODE", "ZONE", "ROLE");
+        for (JsonObject token : objects(layout, "tokens")) {
+            String node = token.getString("node");
+            String role =
+                    switch (token.getString("role")) {
+                        case "replica" ->
+                            "replica "
+                                    + (layout.getJsonArray("replicas").getList().indexOf(node) + 1);
+                        case "repeat" -> "passed over: met before";
+                        case "same_zone" -> "passed over: its zone has enough replicas";
+                        default -> token.getString("role");
+                    };
+            table.row(token.getLong("token"), node, token.getString("zone"), role);
+        }
+        return heading + ", with n=" + layout.getInteger("n") + " w=" + layout.getInteger("w") + " r="
+                + layout.getInteger("r") + ":\n" + table;
+    }
+
+    private static List<JsonObject> objects(JsonObject parent, String member) {
+        return parent.getJsonArray(member).stream().map(JsonObject.class::cast).toList();
+    }
+}

@@ -1,0 +1,85 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.client.RawClient;
+import io.kvorum.client.RejectedException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "health",
+        description = "Show how a node is. The exit status is 0 only when it is ready to take requests, else 5.",
+        exitCodeList = {
+            "0:the node is ready to take requests",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "5:the node is not ready, or does not answer"
+        },
+        footer = {
+            "%nExamples:",
+            "  kvorum health",
+            "  kvorum health -o json | jq .keys",
+            "  until kvorum health > /dev/null 2>&1; do sleep 0.2; done"
+        })
+public final class HealthCommand extends ClientCommand {
+    @Mixin
+    private Format.Choice output;
+
+    @Option(names = "--ready", description = "Ask only whether it is ready, which needs no account.")
+    private boolean readyOnly;
+
+    public HealthCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        JsonObject health = askRaw(
+                client -> readyOnly ? client.ready() : client.health().recover(failure -> probe(client, failure)));
+        console().println(output.json() ? health.encodePrettily() : lines(health));
+        if (!health.getBoolean("ready", false)) {
+            throw new CliException(
+                    Exit.UNAVAILABLE,
+                    FailureCode.NOT_READY.code(),
+                    "The node " + health.getString("id") + " is " + health.getString("status") + " and not ready");
+        }
+    }
+
+    /** A probe goes on working when its node gets accounts or TLS. But credentials that are wrong should be noticed. */
+    private Future<JsonObject> probe(RawClient client, Throwable failure) {
+        FailureCode code =
+                failure instanceof RejectedException refusal ? refusal.code().orElse(null) : null;
+        boolean isNobody = !target().options(console()).credentials().namesAccount();
+        boolean needsLogin = code == FailureCode.UNAUTHENTICATED || code == FailureCode.TOO_MANY_FAILED_LOGINS;
+        if (code != FailureCode.FORBIDDEN && code != FailureCode.TLS_REQUIRED && !(needsLogin && isNobody)) {
+            return Future.failedFuture(failure);
+        }
+        return client.ready().onSuccess(ready -> console()
+                .tell("The details need "
+                        + (code == FailureCode.TLS_REQUIRED ? "https" : "an account with the right monitor")));
+    }
+
+    private static String lines(JsonObject health) {
+        int width = health.fieldNames().stream().mapToInt(String::length).max().orElse(0) + 2;
+        return health.stream()
+                .map(member ->
+                        member.getKey() + " ".repeat(width - member.getKey().length()) + shown(member.getValue()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String shown(Object value) {
+        return value instanceof JsonObject nested
+                ? nested.stream().map(m -> m.getKey() + "=" + m.getValue()).collect(Collectors.joining(" "))
+                : String.valueOf(value);
+    }
+}

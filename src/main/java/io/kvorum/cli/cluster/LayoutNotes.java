@@ -1,0 +1,71 @@
+package io.kvorum.cli.cluster;
+
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The lines of {@code cluster status} about the layout. */
+final class LayoutNotes {
+    private static final List<Map.Entry<String, List<String>>> REQUESTS = List.of(
+            Map.entry("read", List.of("reads", "lists")),
+            Map.entry("write", List.of("writes")),
+            Map.entry("conditional", List.of("conditional writes")));
+
+    private LayoutNotes() {}
+
+    /** Empty for a node of a version that does not tell. */
+    static String of(JsonObject status) {
+        if (!status.containsKey("layout")) {
+            return "";
+        }
+        List<String> lines =
+                new ArrayList<>(List.of("", "", "Layout: " + LayoutText.layout(status.getJsonObject("layout")) + "."));
+        JsonObject move = status.getJsonObject("move");
+        if (move != null) {
+            lines.add("Change: " + move.getString("summary") + ".");
+            // While keys are copied, the summary says it all.
+            if (move.getValue("copied") == null) {
+                lines.add(move.getString("detail") + ".");
+            }
+        }
+        lines.addAll(tolerance(status.getJsonObject("tolerates")));
+        status.getJsonArray("warnings").forEach(warning -> lines.addAll(List.of("", "Warning: " + warning)));
+        return String.join("\n", lines);
+    }
+
+    /** Requests that can stand the same share a line. */
+    private static List<String> tolerance(JsonObject tolerates) {
+        Map<String, List<String>> byFailures = new LinkedHashMap<>();
+        for (Map.Entry<String, List<String>> requests : REQUESTS) {
+            if (tolerates.containsKey(requests.getKey())) {
+                byFailures
+                        .computeIfAbsent(
+                                failures(tolerates.getJsonObject(requests.getKey())), first -> new ArrayList<>())
+                        .addAll(requests.getValue());
+            }
+        }
+        return byFailures.entrySet().stream()
+                .map(group -> subject(group.getValue()) + " can stand " + group.getKey() + ".")
+                .toList();
+    }
+
+    private static String failures(JsonObject tolerance) {
+        int nodes = tolerance.getInteger("nodes");
+        if (nodes == 0) {
+            return "no further failure";
+        }
+        Boolean zone = tolerance.getBoolean("zone");
+        return "the failure of any " + (nodes == 1 ? "one more node" : nodes + " more nodes")
+                + (zone == null ? "" : zone ? ", or of any one zone" : ", but not of every zone");
+    }
+
+    private static String subject(List<String> requests) {
+        int last = requests.size() - 1;
+        String all = last == 0
+                ? requests.get(0)
+                : String.join(", ", requests.subList(0, last)) + " and " + requests.get(last);
+        return Character.toUpperCase(all.charAt(0)) + all.substring(1);
+    }
+}

@@ -1,0 +1,150 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.Failures;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.RawClient;
+import io.kvorum.failure.FailureCode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Asks the members one by one how far they are with a change. */
+final class MemberCalls {
+    /** A member that takes longer is asked again: the others' answers are worth telling meanwhile. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final Set<FailureCode> REFUSALS = Set.of(
+            FailureCode.UNAUTHENTICATED,
+            FailureCode.FORBIDDEN,
+            FailureCode.TOO_MANY_FAILED_LOGINS,
+            FailureCode.FOREIGN_HOST);
+
+    private final Vertx vertx;
+    private final KvClientOptions servers;
+    private final RawClient anyServer;
+    private final Map<String, RawClient> clients = new HashMap<>();
+    private JsonObject list;
+
+    /** By address, why the last look brought no answer. */
+    private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+
+    MemberCalls(Vertx vertx, KvClientOptions servers, JsonObject list) {
+        this.vertx = vertx;
+        this.servers = servers;
+        this.anyServer = RawClient.http(vertx, servers.timeout(PATIENCE));
+        this.list = list;
+    }
+
+    /** How far they are now, by the newest list: somebody else may change it meanwhile. */
+    Future<Settling> look() {
+        return anyServer.clusterNodes().otherwise(list).compose(answer -> {
+            if (answer.getLong("epoch", 0L) > list.getLong("epoch", 0L)) {
+                list = answer;
+            }
+            return healths().map(healths -> Settling.of(list, healths)).compose(this::withVoters);
+        });
+    }
+
+    /** An older version has neither a status nor voters. */
+    private Future<Settling> withVoters(Settling keys) {
+        return keys.isDone()
+                ? anyServer.clusterStatus().map(keys::withVoters).otherwise(keys)
+                : Future.succeededFuture(keys);
+    }
+
+    private Future<Map<String, JsonObject>> healths() {
+        return askAll(RawClient::health).map(answers -> {
+            Map<String, JsonObject> healths = new HashMap<>();
+            answers.values().forEach(health -> healths.put(health.getString("id"), health));
+            return healths;
+        });
+    }
+
+    /**
+     * By address, the answers that came. Asks the servers too: from here a member may have another address than the others know it by,
+     * as one in a container has.
+     */
+    Future<Map<String, JsonObject>> askAll(Function<RawClient, Future<JsonObject>> question) {
+        Set<String> addresses = new LinkedHashSet<>(servers.endpoints());
+        for (Object member : list.getJsonArray("nodes", new JsonArray())) {
+            addresses.add(((JsonObject) member).getString("address"));
+        }
+        Map<String, JsonObject> answers = new ConcurrentHashMap<>();
+        List<Future<?>> calls = new ArrayList<>();
+        failures.clear();
+        for (String address : addresses) {
+            calls.add(question.apply(client(address))
+                    .onSuccess(answer -> answers.put(address, answer))
+                    .onFailure(failure -> failures.put(address, failure))
+                    .otherwiseEmpty());
+        }
+        return Future.all(calls).map(all -> answers);
+    }
+
+    RawClient client(String address) {
+        return clients.computeIfAbsent(
+                address,
+                one -> RawClient.http(
+                        vertx,
+                        KvClientOptions.of(endpoints(one))
+                                .credentials(servers.credentials())
+                                .timeout(PATIENCE)));
+    }
+
+    /** The list of members has no schemes, so that of the servers holds. */
+    private List<String> endpoints(String address) {
+        if (servers.endpoints().contains(address)) {
+            return List.of(address);
+        }
+        boolean isTls = servers.endpoints().stream()
+                .anyMatch(server -> server.contains("://")
+                        ? server.toLowerCase(Locale.ROOT).startsWith("https:")
+                        : servers.credentials().impliesTls());
+        if (!isTls) {
+            return List.of("http://" + address);
+        }
+        // Members may be plain behind a proxy that ends TLS. But a token that was given for https never goes without.
+        return servers.credentials().namesAccount()
+                ? List.of("https://" + address)
+                : List.of("https://" + address, "http://" + address);
+    }
+
+    /** Waiting does not mend a refusal, and each further question would be another failed login. */
+    void requireAccess(Predicate<String> isSilent) {
+        for (Object entry : list.getJsonArray("nodes", new JsonArray())) {
+            JsonObject member = (JsonObject) entry;
+            if (isSilent.test(member.getString("id"))
+                    && failures.get(member.getString("address")) instanceof KvClientException failure
+                    && isLasting(failure)) {
+                throw new CliException(
+                        Failures.exitStatus(failure),
+                        Failures.name(failure),
+                        "The change is made, but " + member.getString("id") + " cannot be asked how far it is: "
+                                + failure.detail());
+            }
+        }
+    }
+
+    static boolean isLasting(KvClientException failure) {
+        return failure.code().filter(REFUSALS::contains).isPresent()
+                || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(CertificateException.class::isInstance);
+    }
+}

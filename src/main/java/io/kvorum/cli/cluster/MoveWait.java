@@ -1,0 +1,90 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.cluster.LayoutGoal.State;
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.Session;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.RawClient;
+import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** {@code cluster set --wait} once the change is elected. Asks all next members too, for the server may leave or restart. */
+final class MoveWait {
+    private final Session session;
+    private final Waiting waiting;
+    private final KvClientOptions servers;
+    private final LayoutGoal goal;
+
+    MoveWait(Session session, Waiting waiting, KvClientOptions servers, LayoutGoal goal) {
+        this.session = session;
+        this.waiting = waiting;
+        this.servers = servers;
+        this.goal = goal;
+    }
+
+    /** Blocks until the cluster has switched, and every member knows that. */
+    void await() {
+        JsonObject view = awaitSwitch(members(goal.plan(), "to"));
+        List<String> leaving = goal.leaving();
+        waiting.untilSettled(
+                members(view, "present"),
+                "the layout is " + LayoutText.layout(view.getJsonObject("present"))
+                        + (leaving.isEmpty() ? "" : "; " + String.join(", ", leaving) + " may be stopped"));
+    }
+
+    private MemberCalls members(JsonObject answer, String layout) {
+        JsonArray nodes = answer.getJsonObject(layout).getJsonArray("members");
+        return new MemberCalls(
+                session.vertx(), servers, JsonObject.of("epoch", answer.getLong("epoch"), "nodes", nodes));
+    }
+
+    private JsonObject awaitSwitch(MemberCalls members) {
+        String before = null;
+        while (true) {
+            Map.Entry<String, JsonObject> newest = session.await(members.askAll(RawClient::layout)).entrySet().stream()
+                    .max(Comparator.comparing(answer -> answer.getValue().getLong("epoch")))
+                    .orElse(null);
+            State state = newest == null ? State.UNHEARD : goal.stateIn(newest.getValue());
+            if (state == State.REACHED) {
+                return newest.getValue();
+            }
+            if (state == State.DROPPED) {
+                throw new CliException(
+                        Exit.CONFLICT,
+                        "cancelled",
+                        "Somebody has cancelled the change, or removed one of its nodes. The layout is "
+                                + LayoutText.layout(newest.getValue().getJsonObject("present")));
+            }
+            members.requireAccess(id -> newest == null);
+            String now =
+                    state == State.UNHEARD ? "No node that knows of the change answers" : detail(newest.getValue());
+            if (waiting.isOver()) {
+                throw waiting.overdue("The change goes on", "it has not ended. " + now);
+            }
+            String summary = state == State.WANTED && newest.getValue().getValue("next") != null
+                    ? summary(members.client(newest.getKey()))
+                    : null;
+            if (summary == null) {
+                waiting.pause("waiting: " + now, !now.equals(before));
+            } else {
+                waiting.progress(summary, !now.equals(before));
+            }
+            before = now;
+        }
+    }
+
+    /** How far the move is; null when the node does not tell in time, or the move has ended. */
+    private String summary(RawClient node) {
+        JsonObject move = session.await(
+                node.clusterStatus().map(status -> status.getJsonObject("move")).otherwiseEmpty());
+        return move == null ? null : move.getString("summary");
+    }
+
+    private static String detail(JsonObject view) {
+        return view.getJsonObject("waiting").getString("detail");
+    }
+}

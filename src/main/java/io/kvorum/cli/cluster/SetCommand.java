@@ -1,0 +1,274 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.RawClient;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.cluster.Member;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.NamedFile;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "set",
+        description = {
+            "Change N, W, R, the zones or the members while requests go on.",
+            "The nodes copy the keys first and switch then, which needs all of them. Asking for the same again is harmless. With --wait it"
+                    + " also asks again while a node is down, or has yet to ask to join."
+        },
+        exitCodeList = {
+            "0:the change is elected, with --wait done; or there was nothing to change",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:the cluster has never heard of an id",
+            "4:the change does not fit, needs more nodes, meets another one, or was cancelled; or --cancel came too late",
+            ExitStatusHelp.CHANGE_UNFINISHED
+        },
+        footer = {
+            "%nExamples:",
+            "  kvorum cluster set --n 5 --wait",
+            "  kvorum cluster set --zones on --dry-run",
+            "  kvorum cluster set --members node1,node2,node3 --wait",
+            "  kvorum cluster set --cancel"
+        })
+public final class SetCommand extends ClientCommand {
+    @Option(
+            names = "--n",
+            paramLabel = "N",
+            description = "Copies of each key. With another N, W and R become majorities unless you name them.")
+    private Integer n;
+
+    @Option(names = "--w", paramLabel = "W", description = "Replicas that must have a write.")
+    private Integer w;
+
+    @Option(names = "--r", paramLabel = "R", description = "Replicas that must answer a read.")
+    private Integer r;
+
+    @Option(
+            names = "--zones",
+            paramLabel = "on|off",
+            description = "Whether the copies of a key lie in different zones, by each node's node.zone.")
+    private Zones zones;
+
+    @Option(
+            names = "--members",
+            paramLabel = "ID,ID",
+            description =
+                    "All who are to be members afterwards; the others are let go. A node that has left comes back, without its old keys.")
+    private String members;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "ID,ID",
+            description = "As --members, but takes nobody in: passes over ids that are neither members nor joining.")
+    private String keep;
+
+    @Option(
+            names = "--peers-file",
+            paramLabel = "FILE",
+            description =
+                    "With --keep, for deployment tools: the nodes deployed so far, as id=host:port,id=host:port. Succeeds without"
+                            + " asking the cluster when --keep names them all, or when the directory has no such file yet.")
+    private String peersFile;
+
+    @Option(
+            names = "--dry-run",
+            description = "Change nothing; show what would move, and how full each node would get.")
+    private boolean dryRun;
+
+    @Option(names = "--cancel", description = "Stay with the present layout, and let the joining nodes go.")
+    private boolean cancel;
+
+    @Mixin
+    private WaitOption wait;
+
+    @Mixin
+    private Format.Choice output;
+
+    /** The values of {@code --zones}. */
+    enum Zones {
+        ON,
+        OFF;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public SetCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        check();
+        if (peersFile != null && ids(keep).containsAll(deployed())) {
+            console().tell("--keep leaves out no node that is deployed, so nothing is to change");
+            return;
+        }
+        if (cancel) {
+            JsonObject view = ask(
+                    patient(),
+                    (session, servers) -> session.await(
+                            RawClient.http(session.vertx(), servers).cancelMove()));
+            show(
+                    view,
+                    "No change is under way now. The layout is " + LayoutText.layout(view.getJsonObject("present"))
+                            + ".");
+            return;
+        }
+        ask(patient(), (session, servers) -> {
+            try (Waiting waiting = wait.begin(console(), session)) {
+                LayoutGoal goal = insist(session, RawClient.http(session.vertx(), servers), waiting);
+                if (goal != null && wait.isWanted()) {
+                    new MoveWait(session, waiting, servers, goal).await();
+                } else if (goal != null) {
+                    console().tell("the change is elected; kvorum cluster status shows how far it is");
+                }
+            }
+            return null;
+        });
+    }
+
+    private void check() {
+        wait.check();
+        boolean namesChange = Stream.of(n, w, r, zones, members, keep).anyMatch(Objects::nonNull);
+        if (cancel && (namesChange || dryRun || wait.isWanted())) {
+            throw usage("--cancel goes without a change, --dry-run and --wait");
+        }
+        if (!cancel && !namesChange) {
+            throw usage("Say what to change: --n, --w, --r, --zones, --members or --keep; or --cancel");
+        }
+        if (members != null && keep != null) {
+            throw usage("Give --members or --keep, not both");
+        }
+        if (peersFile != null && (keep == null || Stream.of(n, w, r, zones).anyMatch(Objects::nonNull))) {
+            throw usage("--peers-file goes with --keep, and with no other change");
+        }
+        if (dryRun && wait.isWanted()) {
+            throw usage("--dry-run changes nothing that --wait could wait for");
+        }
+        Stream.of(members, keep).filter(Objects::nonNull).forEach(this::ids);
+    }
+
+    private List<String> ids(String list) {
+        List<String> ids = Stream.of(list.split(",", -1)).map(String::strip).toList();
+        try {
+            ids.forEach(Member::requireId);
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+        return ids;
+    }
+
+    /** The ids in {@code --peers-file}. Before the first deployment, Kubernetes mounts a directory without that file. */
+    private List<String> deployed() {
+        try {
+            NamedFile file = NamedFile.open("--peers-file", peersFile);
+            Path path = file.path().toAbsolutePath();
+            if (Files.notExists(path) && Files.isDirectory(path.getParent())) {
+                return List.of();
+            }
+            return ids(file.read().replaceAll("=[^,\\s]*", ""));
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    /** With {@code --wait}, asks until the answer is final. When the time is over, the last refusal is the command's failure. */
+    private LayoutGoal insist(Session session, RawClient client, Waiting waiting) {
+        String before = null;
+        while (true) {
+            try {
+                return submit(session, client);
+            } catch (KvClientException e) {
+                if (e.codeText().equals(FailureCode.NO_SUCH_ROUTE.code())) {
+                    throw new CliException(
+                            Exit.ERROR,
+                            e.codeText(),
+                            "The node runs an older version, which cannot change the layout; upgrade all nodes first");
+                }
+                if (!wait.isWanted() || !mayPass(e) || waiting.isOver()) {
+                    throw e;
+                }
+                waiting.pause("waiting: " + e.detail(), !e.detail().equals(before));
+                before = e.detail();
+            }
+        }
+    }
+
+    private static boolean mayPass(KvClientException failure) {
+        return !MemberCalls.isLasting(failure)
+                && (failure instanceof UnavailableException
+                        || failure instanceof UnknownOutcomeException
+                        || failure.codeText().equals(FailureCode.UNKNOWN_MEMBER.code()));
+    }
+
+    /** Asks once and prints the answer. Null when no change was elected. */
+    private LayoutGoal submit(Session session, RawClient client) {
+        JsonObject view = keep == null ? null : session.await(client.layout());
+        JsonObject request = request(keep != null ? kept(view) : members == null ? null : ids(members));
+        if (request.isEmpty()) {
+            show(view, LayoutText.unchanged(view.getJsonObject("present")));
+            return null;
+        }
+        JsonObject plan = session.await(client.setLayout(dryRun ? request.put("dryRun", true) : request));
+        show(plan, LayoutText.plan(plan));
+        LayoutGoal goal = new LayoutGoal(request, plan);
+        JsonObject to = plan.getJsonObject("to");
+        if (goal.namesQuorum() && to.getInteger("w") + to.getInteger("r") <= to.getInteger("n")) {
+            console()
+                    .tell("warning: with " + LayoutText.quorum(to)
+                            + ", W + R does not exceed N: a read may miss an acknowledged write");
+        }
+        if (!plan.getBoolean("fits")) {
+            throw new CliException(Exit.CONFLICT, FailureCode.MEMBER_CONFLICT.code(), plan.getString("detail"));
+        }
+        return plan.getBoolean("elected") ? goal : null;
+    }
+
+    private JsonObject request(List<String> idsOrNull) {
+        JsonObject request = JsonObject.of("n", n, "w", w, "r", r)
+                .put("zones", zones == null ? null : (Boolean) (zones == Zones.ON))
+                .put("members", idsOrNull == null ? null : new JsonArray(idsOrNull));
+        request.getMap().values().removeIf(Objects::isNull);
+        return request;
+    }
+
+    /** The nodes that {@code --keep} names; null when it leaves nobody out. */
+    private List<String> kept(JsonObject view) {
+        List<String> nodes = new ArrayList<>(LayoutText.ids(view.getJsonObject("present"), "members"));
+        nodes.addAll(LayoutText.ids(view, "joining"));
+        List<String> kept = nodes.stream().filter(ids(keep)::contains).toList();
+        if (kept.isEmpty()) {
+            throw new CliException(
+                    Exit.NOT_FOUND,
+                    FailureCode.UNKNOWN_MEMBER.code(),
+                    "--keep names none of the cluster's nodes, which are " + String.join(", ", nodes));
+        }
+        return kept.size() == nodes.size() ? null : kept;
+    }
+
+    private void show(JsonObject answer, String text) {
+        console().println(output.json() ? answer.encodePrettily() : text);
+    }
+}

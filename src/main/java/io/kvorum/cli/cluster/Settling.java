@@ -1,0 +1,126 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cluster.VotingStatus;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** How far the members are with a change of their list, by what each of them says of itself. */
+final class Settling {
+    private final SortedMap<String, Stage> behind = new TreeMap<>();
+    private final SortedSet<String> hindrances = new TreeSet<>();
+    private final Map<String, JsonObject> healths;
+
+    private enum Stage {
+        SILENT("does not answer"),
+        STARTING("is starting"),
+        UNAWARE("has not heard of the change"),
+        RECEIVING("receives keys"),
+        ELECTING("follows with its voter list"),
+        DONE("");
+
+        private final String words;
+
+        Stage(String words) {
+            this.words = words;
+        }
+    }
+
+    private Settling(Map<String, JsonObject> healths) {
+        this.healths = healths;
+    }
+
+    /**
+     * Compares the two.
+     *
+     * @param list the members, as {@code GET /cluster/nodes} answers
+     * @param healths by id what nodes answered to {@code GET /health}
+     */
+    static Settling of(JsonObject list, Map<String, JsonObject> healths) {
+        Settling settling = new Settling(healths);
+        for (Object entry : list.getJsonArray("nodes", new JsonArray())) {
+            String id = ((JsonObject) entry).getString("id");
+            Stage stage = stage(healths.get(id), list.getLong("epoch", 0L));
+            if (stage != Stage.DONE) {
+                settling.behind.put(id, stage);
+            }
+        }
+        return settling;
+    }
+
+    private static Stage stage(JsonObject health, long epoch) {
+        if (health == null) {
+            return Stage.SILENT;
+        }
+        if (!health.getBoolean("ready", false)) {
+            return Stage.STARTING;
+        }
+        // By an older list it may hold all its keys and still have to receive others.
+        Long known = health.getLong("epoch");
+        if (known == null || known < epoch) {
+            return Stage.UNAWARE;
+        }
+        return health.getBoolean("transferring", true) ? Stage.RECEIVING : Stage.DONE;
+    }
+
+    /**
+     * Adds the members whose voter list is changing, for which a node that left may be needed. One that waits for an operator holds nobody up.
+     *
+     * @param status as {@code GET /cluster/status} answers
+     */
+    Settling withVoters(JsonObject status) {
+        for (Object entry : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) entry;
+            JsonObject voting = node.getJsonObject("voting", new JsonObject());
+            if (VotingStatus.CHANGING.equals(voting.getString("state"))) {
+                behind.putIfAbsent(node.getString("id"), Stage.ELECTING);
+            } else if (VotingStatus.WAITING.equals(voting.getString("state"))) {
+                hindrances.add(voting.getString("detail"));
+            }
+        }
+        return this;
+    }
+
+    /** Whether every member holds all its keys by the list. */
+    boolean isDone() {
+        return behind.isEmpty();
+    }
+
+    /**
+     * What to say once it is done. While the voters cannot follow, a node that left may still be one of them.
+     *
+     * @param safe what may be done if they have followed
+     */
+    String conclusion(String safe) {
+        return hindrances.isEmpty()
+                ? "every member holds its keys; " + safe
+                : "every member holds its keys, but conditional writes wait. If you use them, keep all nodes running,"
+                        + " also those that left. " + String.join(" ", hindrances);
+    }
+
+    boolean isSilent(String id) {
+        return behind.get(id) == Stage.SILENT;
+    }
+
+    /** Whether there is more to tell than that some keys have arrived. */
+    boolean differsFrom(Settling beforeOrNull) {
+        return beforeOrNull == null || !behind.equals(beforeOrNull.behind);
+    }
+
+    /** Who is behind, and why. */
+    @Override
+    public String toString() {
+        return behind.entrySet().stream()
+                .map(member -> member.getKey() + " " + member.getValue().words + keys(member.getKey()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private String keys(String id) {
+        return behind.get(id) == Stage.RECEIVING ? " (" + healths.get(id).getValue("keys") + " there)" : "";
+    }
+}

@@ -1,0 +1,243 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Figures;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.cli.terminal.Table;
+import io.kvorum.client.RejectedException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "status",
+        description =
+                "Show how each node is, how far a move is, and which failures the cluster can stand. A silent node is shown as down.",
+        exitCodeList = {
+            "0:the status was printed, even if members are down or keys have no quorum",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            ExitStatusHelp.NO_ANSWER
+        },
+        footer = {
+            "%nExamples:",
+            "  kvorum cluster status",
+            "  kvorum cluster status --server localhost:8080,localhost:8081",
+            "  kvorum cluster status -o json | jq .nodes"
+        })
+public final class StatusCommand extends ClientCommand {
+
+    private static final List<String> COLUMNS = List.of(
+            "ID", "STATE", "KEYS", "SHARE", "DISK-USED", "DISK-FREE", "MEMORY", "VERSION", "LEVEL", "LAST-CONTACT");
+
+    @Mixin
+    private Format.Choice output;
+
+    public StatusCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        JsonObject status = ask();
+        console().println(output.json() ? status.encodePrettily() : table(status) + notes(status));
+    }
+
+    private static String notes(JsonObject status) {
+        return LayoutNotes.of(status)
+                + quorum(status)
+                + unreachable(status)
+                + clocks(status)
+                + voting(status)
+                + accounts(status);
+    }
+
+    /** A line below the table when some keys cannot be read or written. Nodes before 0.3.0 do not tell. */
+    private static String quorum(JsonObject status) {
+        JsonObject shares = status.getJsonObject("withoutQuorum", new JsonObject());
+        double read = shares.getDouble("read", 0.0);
+        double write = shares.getDouble("write", 0.0);
+        if (read == 0 && write == 0) {
+            return "";
+        }
+        return "%n%nNo quorum for reads of %s of the keys, and for writes of %s: too few of their replicas answer."
+                .formatted(Figures.percent(read), Figures.percent(write));
+    }
+
+    /** A line below the table for each node that cannot reach another, unless that one is down for everybody. */
+    private static String unreachable(JsonObject status) {
+        List<JsonObject> nodes = nodes(status);
+        List<JsonObject> telling = nodes.stream()
+                .filter(node -> node.getJsonArray("unreachable") != null)
+                .toList();
+        // The table already shows whom the asked node does not reach, and is more recent than that node's list.
+        List<String> downForAll = nodes.stream()
+                .filter(node -> "down".equals(node.getString("state")))
+                .map(node -> node.getString("id"))
+                .filter(id -> telling.stream()
+                        .allMatch(node -> node.getBoolean("self", false)
+                                || node.getJsonArray("unreachable").contains(id)))
+                .toList();
+        StringBuilder lines = new StringBuilder();
+        for (JsonObject node : telling) {
+            List<String> ids = node.getJsonArray("unreachable").stream()
+                    .map(String::valueOf)
+                    .filter(id -> !downForAll.contains(id))
+                    .toList();
+            if (!ids.isEmpty()) {
+                lines.append("%n%n%s cannot reach %s. If that lasts, check the network between them."
+                        .formatted(node.getString("id"), String.join(", ", ids)));
+            }
+        }
+        return lines.toString();
+    }
+
+    /** A line below the table for each member whose clock is at fault. */
+    private static String clocks(JsonObject status) {
+        StringBuilder lines = new StringBuilder();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            String detail = clockFault(node);
+            if (detail != null) {
+                lines.append("%n%nCheck the clock of %s. %s".formatted(node.getString("id"), detail));
+            }
+        }
+        return lines.toString();
+    }
+
+    /** Null when there is none. A member that refuses the time in a signature tells no status, only that refusal. */
+    private static String clockFault(JsonObject node) {
+        String silence = node.getString("detail");
+        return silence != null && silence.contains("set the clocks")
+                ? "It differs so much from that of the node that was asked that the two refuse each other's signatures."
+                : node.getJsonObject("clock", new JsonObject()).getString("detail");
+    }
+
+    /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */
+    private static String voting(JsonObject status) {
+        Map<String, List<String>> byReason = new TreeMap<>();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            String reason = node.getJsonObject("voting", new JsonObject()).getString("detail");
+            if (reason != null) {
+                byReason.computeIfAbsent(reason, first -> new ArrayList<>()).add(node.getString("id"));
+            }
+        }
+        StringBuilder lines = new StringBuilder();
+        byReason.forEach((reason, ids) ->
+                lines.append("%n%nConditional writes wait at %s. %s".formatted(String.join(", ", ids), reason)));
+        return lines.toString();
+    }
+
+    /** A line below the table when the members that answered do not all have the same accounts. */
+    private static String accounts(JsonObject status) {
+        Map<String, List<String>> byDigest = new LinkedHashMap<>();
+        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
+            JsonObject node = (JsonObject) member;
+            if (node.getValue("epoch") != null) {
+                byDigest.computeIfAbsent(node.getString("accounts", "none"), first -> new ArrayList<>())
+                        .add(node.getString("id"));
+            }
+        }
+        String groups = byDigest.entrySet().stream()
+                .map(group -> group.getKey() + " at " + String.join(", ", group.getValue()))
+                .collect(Collectors.joining("; "));
+        return byDigest.size() < 2
+                ? ""
+                : "%n%nThe accounts differ: %s. Give all nodes the same access.accountsFile and jwt settings."
+                        .formatted(groups);
+    }
+
+    private JsonObject ask() {
+        try {
+            return askRaw(client -> client.clusterStatus());
+        } catch (RejectedException e) {
+            if (!e.codeText().equals(FailureCode.NO_SUCH_ROUTE.code())) {
+                throw e;
+            }
+            throw new CliException(
+                    Exit.ERROR,
+                    e.codeText(),
+                    "The node runs an older version, which cannot tell how the members are; --server host:port asks another");
+        }
+    }
+
+    /** The members, and then the joining nodes. */
+    private static List<JsonObject> nodes(JsonObject status) {
+        List<JsonObject> nodes = new ArrayList<>(LayoutText.objects(status, "nodes"));
+        nodes.addAll(LayoutText.objects(status, "joining"));
+        return nodes;
+    }
+
+    private static Table table(JsonObject status) {
+        List<JsonObject> nodes = nodes(status);
+        boolean hasZones = nodes.stream().anyMatch(node -> node.containsKey("zone"));
+        boolean hasTables =
+                nodes.stream().anyMatch(node -> "disk".equals(storage(node).getString("engine")));
+        List<String> columns = new ArrayList<>(COLUMNS);
+        if (hasZones) {
+            columns.add("ZONE");
+        }
+        if (hasTables) {
+            columns.addAll(List.of("ENGINE", "ROOM"));
+        }
+        Table table = new Table(columns.toArray(String[]::new));
+        for (JsonObject node : nodes) {
+            List<Object> cells = new ArrayList<>(Arrays.<Object>asList(
+                    node.getString("id"),
+                    node.getString("state"),
+                    node.getLong("keys"),
+                    Figures.percent(node.getDouble("share", 0.0)),
+                    Figures.size(node.getLong("diskUsedBytes")),
+                    Figures.size(node.getLong("diskFreeBytes")),
+                    memory(node),
+                    node.getString("version"),
+                    node.getLong("level"),
+                    node.getString("lastContact")));
+            if (hasZones) {
+                cells.add(node.getString("zone"));
+            }
+            if (hasTables) {
+                cells.add(storage(node).getString("engine"));
+                cells.add(Figures.size(room(node)));
+            }
+            table.row(cells.toArray());
+        }
+        return table;
+    }
+
+    private static JsonObject storage(JsonObject node) {
+        return node.getJsonObject("storage", new JsonObject());
+    }
+
+    /** What is left of the disk or of the memory for records, whichever is less; null when the node does not tell. */
+    private static Long room(JsonObject node) {
+        Long free = node.getLong("diskFreeBytes");
+        Long reserve = storage(node).getLong("reserveBytes");
+        if (free == null || reserve == null) {
+            return null;
+        }
+        Long used = node.getLong("memoryUsedBytes");
+        Long limit = node.getLong("memoryLimitBytes");
+        long memory = used == null || limit == null ? Long.MAX_VALUE : limit - used;
+        return Math.max(0, Math.min(free - reserve, memory));
+    }
+
+    private static String memory(JsonObject node) {
+        String used = Figures.size(node.getLong("memoryUsedBytes"));
+        return used == null ? null : used + "/" + Figures.size(node.getLong("memoryLimitBytes"));
+    }
+}

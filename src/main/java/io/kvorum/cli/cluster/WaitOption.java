@@ -1,0 +1,71 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.DurationOption;
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.client.KvClientOptions;
+import io.vertx.core.json.JsonObject;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code --wait} of the commands that change the members: they end when the next change is safe. */
+public final class WaitOption {
+    private static final int DEFAULT_SECONDS = 600;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait until every member holds its keys by the new list, and tell on stderr how far they are.")
+    private boolean wanted;
+
+    @Option(
+            names = "--wait-seconds",
+            paramLabel = "TIME",
+            description = "Wait at most so long: 90, 5m, 1h30m (default " + DEFAULT_SECONDS + "), then exit with 5.")
+    private String seconds;
+
+    /** To be called before anything is changed. */
+    void check() {
+        if (mostSeconds() < 1) {
+            throw new ParameterException(command.commandLine(), "--wait-seconds is at least 1, found " + seconds);
+        }
+    }
+
+    private long mostSeconds() {
+        return seconds == null
+                ? DEFAULT_SECONDS
+                : DurationOption.read(command.commandLine(), "--wait-seconds", seconds, TimeUnit.SECONDS)
+                        .toSeconds();
+    }
+
+    boolean isWanted() {
+        return wanted || seconds != null;
+    }
+
+    /** Starts the clock. */
+    Waiting begin(Console console, Session session) {
+        return new Waiting(console, session, mostSeconds());
+    }
+
+    /**
+     * Blocks until the members have settled, if that was asked for.
+     *
+     * @param servers whom the command asked
+     * @param changed the members, as {@code GET /cluster/nodes} answers
+     * @param safe what may be done then
+     */
+    public void await(Console console, KvClientOptions servers, JsonObject changed, String safe) {
+        if (isWanted()) {
+            try (Session session = new Session();
+                    Waiting waiting = begin(console, session)) {
+                waiting.untilSettled(new MemberCalls(session.vertx(), servers, changed), safe);
+            }
+        }
+    }
+}

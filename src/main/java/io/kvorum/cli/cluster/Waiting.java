@@ -1,0 +1,105 @@
+package io.kvorum.cli.cluster;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
+
+/** One {@code --wait}: its time limit, its pauses, and what it tells meanwhile on stderr. */
+final class Waiting implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 500;
+    private static final long REMINDER_MILLIS = 5_000;
+
+    /** A terminal wraps a longer line, and only its last part could be written over. */
+    private static final int MAX_COLUMNS = 79;
+
+    private final Console console;
+    private final Session session;
+    private final long mostSeconds;
+    private final Future<Void> deadline;
+    private Future<Void> reminder;
+
+    /** How many columns the line of progress takes on the screen. */
+    private int width;
+
+    Waiting(Console console, Session session, long mostSeconds) {
+        this.console = console;
+        this.session = session;
+        this.mostSeconds = mostSeconds;
+        this.deadline = session.vertx().timer(mostSeconds, TimeUnit.SECONDS);
+        this.reminder = deadline;
+    }
+
+    /** @param safe what may be done once every member holds its keys */
+    void untilSettled(MemberCalls members, String safe) {
+        Settling before = null;
+        while (true) {
+            Settling now = session.await(members.look());
+            if (now.isDone()) {
+                tell(now.conclusion(safe));
+                return;
+            }
+            members.requireAccess(now::isSilent);
+            if (isOver()) {
+                throw overdue("The change is made", "it is not safe yet to go on: " + now);
+            }
+            pause("waiting: " + now, now.differsFrom(before));
+            before = now;
+        }
+    }
+
+    boolean isOver() {
+        return deadline.isComplete();
+    }
+
+    /** The failure that joins two parts of a sentence with the time that has passed. */
+    CliException overdue(String reached, String lacking) {
+        return new CliException(
+                Exit.UNAVAILABLE, "still_waiting", reached + ", but after " + mostSeconds + " s " + lacking);
+    }
+
+    /** Tells the state if it is news or has not been told for a while, and rests. */
+    void pause(String state, boolean isNews) {
+        if (isNews || reminder.isComplete()) {
+            tell(state);
+            reminder = session.vertx().timer(REMINDER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        rest();
+    }
+
+    /** As {@link #pause}, but a terminal shows each step, in one line. */
+    void progress(String state, boolean isNews) {
+        if (!console.watched()) {
+            pause(state, isNews);
+            return;
+        }
+        String line = state.length() <= MAX_COLUMNS ? state : state.substring(0, MAX_COLUMNS - 3) + "...";
+        console.overwriteLine(line + " ".repeat(Math.max(0, width - line.length())));
+        width = Math.max(width, line.length());
+        rest();
+    }
+
+    private void rest() {
+        session.await(session.vertx().timer(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private void tell(String sentence) {
+        clear();
+        console.tell(sentence);
+    }
+
+    private void clear() {
+        if (width > 0) {
+            console.overwriteLine(" ".repeat(width));
+            console.overwriteLine("");
+            width = 0;
+        }
+    }
+
+    @Override
+    public void close() {
+        clear();
+    }
+}

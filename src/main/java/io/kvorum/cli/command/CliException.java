@@ -1,0 +1,38 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.failure.FailureCode.Exit;
+
+/** A failure that a command found itself: its one line and its exit status. */
+public final class CliException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int exitStatus;
+    private final String code;
+
+    /** @param exitStatus one of {@code FailureCode.Exit} */
+    public CliException(int exitStatus, String code, String sentence) {
+        super(sentence, null, false, false);
+        this.exitStatus = exitStatus;
+        this.code = code;
+    }
+
+    /**
+     * A command has done what {@code --partial} allows, and a script must not take that for all.
+     *
+     * @param what begins the sentence
+     */
+    public static CliException incomplete(String what) {
+        return new CliException(
+                Exit.NOT_FOUND,
+                "incomplete",
+                what + ": some keys had too few replicas, so they may be missing, old, or deleted ones");
+    }
+
+    public int exitStatus() {
+        return exitStatus;
+    }
+
+    public String code() {
+        return code;
+    }
+}

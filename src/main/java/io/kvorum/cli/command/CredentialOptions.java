@@ -1,0 +1,116 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.runtime.NamedFile;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
+public final class CredentialOptions {
+    public static final String TOKEN_VARIABLE = "KVORUM_TOKEN";
+    static final String HOW_TO_PASS = "Pass a token by --token-file FILE or in the variable " + TOKEN_VARIABLE;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "Trust these authorities, PEM; host:port then means https (env KVORUM_CACERT).")
+    private String authorities;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate, PEM (env KVORUM_CERT).")
+    private String certificate;
+
+    @Option(
+            names = "--cert-key",
+            paramLabel = "FILE",
+            description = "Its private key, PEM; beside --cert also spelt --key (env KVORUM_KEY).")
+    private String key;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Holds the token (env KVORUM_TOKEN_FILE, or the token itself in " + TOKEN_VARIABLE + ").")
+    private String tokenFile;
+
+    /**
+     * Makes the first {@code --key} beside {@code --cert} the private key, as curl has it. Any other names a key of the store, like those
+     * that xargs appends.
+     */
+    public static String[] withKeySpeltOut(String[] args) {
+        List<String> flags = Stream.of(args)
+                .takeWhile(word -> !word.equals("--"))
+                .map(word -> word.split("=", 2)[0])
+                .toList();
+        int at = flags.indexOf(KeySpelling.OPTION);
+        String[] words = args.clone();
+        if (at >= 0 && flags.contains("--cert") && !flags.contains("--cert-key")) {
+            words[at] = "--cert-key" + args[at].substring(KeySpelling.OPTION.length());
+        }
+        return words;
+    }
+
+    /**
+     * Adds what flags and variables say, and warns of files that others can get at.
+     *
+     * @throws IllegalArgumentException when they are of no use
+     */
+    KvClientOptions addTo(KvClientOptions options, Console console) {
+        NamedFile trusted = file(console, "--cacert", authorities, "KVORUM_CACERT", false);
+        NamedFile own = file(console, "--cert", certificate, "KVORUM_CERT", false);
+        NamedFile ownKey = file(console, "--key (--cert-key)", key, "KVORUM_KEY", true);
+        if ((own == null) != (ownKey == null)) {
+            throw new IllegalArgumentException(
+                    "A client certificate needs both --cert and --key, or KVORUM_CERT and KVORUM_KEY");
+        }
+        KvClientOptions trusting = trusted == null ? options : options.authorities(trusted.path());
+        return withToken(own == null ? trusting : trusting.certificate(own.path(), ownKey.path()), console);
+    }
+
+    private KvClientOptions withToken(KvClientOptions options, Console console) {
+        NamedFile file = file(console, "--token-file", tokenFile, "KVORUM_TOKEN_FILE", true);
+        String token = tokenFile != null ? "" : console.env().getOrDefault(TOKEN_VARIABLE, "");
+        if (file == null) {
+            return token.isBlank() ? options : withToken(options, TOKEN_VARIABLE, token);
+        }
+        if (!token.isBlank()) {
+            throw new IllegalArgumentException(
+                    "Both " + TOKEN_VARIABLE + " and " + file.name() + " are set; unset one");
+        }
+        KvClientOptions readOnce = withToken(options, file.name(), file.read());
+        // A pipe can be read only once. A file is followed, because a lock may be held for longer than a JWT lives.
+        return Files.isRegularFile(file.path()) ? options.tokenFile(file.path()) : readOnce;
+    }
+
+    private static KvClientOptions withToken(KvClientOptions options, String source, String token) {
+        try {
+            return options.token(token);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Null when neither the flag nor the variable names one. */
+    private static NamedFile file(Console console, String flag, String given, String variable, boolean isSecret) {
+        String text = given != null ? given : console.env().getOrDefault(variable, "");
+        if (given == null && text.isBlank()) {
+            return null;
+        }
+        String name = given != null ? flag : variable;
+        if (text.isBlank() || text.contains("-----BEGIN")) {
+            throw new IllegalArgumentException(name + " takes the path of a file, not what the file holds");
+        }
+        String path = TypedPath.asText(text);
+        NamedFile file = isSecret ? NamedFile.secret(name, path) : NamedFile.open(name, path);
+        if (!Files.isReadable(file.path())) {
+            // Fails, with the name of the flag, which the client does not know.
+            String unused = file.read();
+        }
+        if (Files.isRegularFile(file.path())) {
+            file.exposure().ifPresent(warning -> console.tell("warning: " + warning));
+        }
+        return file;
+    }
+}

@@ -1,0 +1,88 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.ReaderGoneException;
+import io.kvorum.client.ConflictException;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** From what went wrong to one line on stderr and an exit status. */
+public final class Failures {
+    private final Console console;
+
+    public Failures(Console console) {
+        this.console = console;
+    }
+
+    /** A command line that cannot be understood. */
+    public int usage(ParameterException e, String[] args) {
+        String command = e.getCommandLine().getCommandSpec().qualifiedName(" ");
+        if (Slips.passesSecret(args)) {
+            // The parser's own message would repeat the secret.
+            console.error(
+                    "There is no such flag, and none takes a secret, because other users see command lines. "
+                            + CredentialOptions.HOW_TO_PASS,
+                    "usage");
+            return Exit.USAGE;
+        }
+        String hint = e instanceof UnmatchedArgumentException unmatched ? Slips.hint(unmatched) : "";
+        console.error(e.getMessage() + "; see " + command + " --help" + hint, "usage");
+        return Exit.USAGE;
+    }
+
+    /** A command that failed. */
+    public int failed(Exception e, CommandLine command, ParseResult parsed) {
+        if (e.getCause() instanceof ReaderGoneException) {
+            return Exit.OK;
+        }
+        if (e instanceof CliException failure) {
+            console.error(failure.getMessage(), failure.code());
+            return failure.exitStatus();
+        }
+        if (e instanceof KvClientException failure) {
+            console.error(withRemedy(failure), name(failure));
+            return exitStatus(failure);
+        }
+        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        console.error(message, "error");
+        return Exit.ERROR;
+    }
+
+    private static String withRemedy(KvClientException failure) {
+        String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
+        if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
+            return sentence + CredentialOptions.HOW_TO_PASS;
+        }
+        return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
+                ? sentence + "Give --server https://HOST:PORT and --cacert FILE"
+                : failure.detail();
+    }
+
+    /** The code at the end of the line. */
+    public static String name(KvClientException failure) {
+        return failure.codeText().isEmpty() ? "status " + failure.status() : failure.codeText();
+    }
+
+    /**
+     * An unknown outcome is 5 even when the node called it an internal error: a script must not take a write that may
+     * have been applied for one that failed.
+     */
+    public static int exitStatus(KvClientException failure) {
+        if (failure instanceof UnknownOutcomeException) {
+            return Exit.UNAVAILABLE;
+        }
+        return failure.code().map(FailureCode::exitStatus).orElseGet(() -> {
+            if (failure instanceof ConflictException) {
+                return Exit.CONFLICT;
+            }
+            return failure instanceof UnavailableException ? Exit.UNAVAILABLE : Exit.ERROR;
+        });
+    }
+}

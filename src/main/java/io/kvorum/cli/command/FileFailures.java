@@ -1,0 +1,47 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.cli.transfer.StoppedException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+
+/** What can go wrong between files and a cluster, as failures of a command. */
+public final class FileFailures {
+    private FileFailures() {}
+
+    /** Something that reads or writes a file. */
+    public interface Work {
+        void run() throws IOException;
+    }
+
+    /**
+     * Does it.
+     *
+     * @param doing for example {@code Reading}
+     */
+    public static void named(String doing, String file, Work work) {
+        try {
+            work.run();
+        } catch (StoppedException e) {
+            int exit =
+                    FailureCode.fromCode(e.code()).map(FailureCode::exitStatus).orElse(Exit.ERROR);
+            throw new CliException(exit, e.code(), e.getMessage());
+        } catch (NoSuchFileException e) {
+            throw failure(doing, file, "there is no such file or folder");
+        } catch (NotDirectoryException e) {
+            throw failure(doing, file, "it is not a directory");
+        } catch (AccessDeniedException e) {
+            throw failure(doing, file, "it is not permitted");
+        } catch (InvalidPathException | IOException e) {
+            throw failure(doing, file, e.getMessage());
+        }
+    }
+
+    private static CliException failure(String doing, String file, String why) {
+        return new CliException(Exit.ERROR, "error", doing + " " + file + " failed: " + why);
+    }
+}

@@ -1,0 +1,89 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.cli.terminal.KeySpelling;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The key that a command is about: as it is, or as a list spells it. */
+public final class KeyArgument {
+    public static final String ENCODED =
+            "Instead of KEY: the key percent-encoded, as list prints those that a shell could misread.";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, any text.")
+    private String first;
+
+    @Option(names = KeySpelling.OPTION, paramLabel = "ENCODED", description = ENCODED)
+    private String encoded;
+
+    /** The key of a command that has no other parameters. */
+    public String key() {
+        if (encoded == null) {
+            return required(first, "KEY");
+        }
+        if (first != null) {
+            throw both();
+        }
+        return decoded(encoded, this::usage);
+    }
+
+    /**
+     * The parameter after the key.
+     *
+     * @param second the one at index 1, null when there is none
+     * @param label what it is called in the help
+     */
+    public String after(String second, String label) {
+        if (encoded == null) {
+            return required(second, label);
+        }
+        if (second != null) {
+            throw both();
+        }
+        return required(first, label);
+    }
+
+    /** The same for a parameter that may be left out. */
+    public String after(String second, String label, String otherwise) {
+        return second == null && (encoded == null || first == null) ? otherwise : after(second, label);
+    }
+
+    /** The key of a command that has another parameter after it. */
+    public String keyBefore() {
+        return encoded == null ? required(first, "KEY") : decoded(encoded, this::usage);
+    }
+
+    /**
+     * Decodes a key from the spelling that lists use.
+     *
+     * @param usage makes the failure of a command line that cannot be understood
+     */
+    public static String decoded(String encoded, Function<String, ParameterException> usage) {
+        try {
+            return KeySpelling.decode(encoded);
+        } catch (IllegalArgumentException e) {
+            throw usage.apply(e.getMessage());
+        }
+    }
+
+    private String required(String parameter, String label) {
+        if (parameter == null) {
+            throw usage("Missing required parameter: '" + label + "'");
+        }
+        return parameter;
+    }
+
+    private ParameterException both() {
+        return usage("A key is given as KEY or by " + KeySpelling.OPTION + ", not both");
+    }
+
+    private ParameterException usage(String sentence) {
+        return new ParameterException(command.commandLine(), sentence);
+    }
+}

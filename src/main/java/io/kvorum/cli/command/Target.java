@@ -1,0 +1,97 @@
+package io.kvorum.cli.command;
+
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.client.Credentials;
+import io.kvorum.client.KvClientOptions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Which nodes a client command asks, and for how long. */
+public final class Target {
+    private static final String DEFAULT_SERVER = "localhost:8080";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+            names = "--server",
+            paramLabel = "URL,...",
+            description =
+                    "Nodes, tried in turn; host:port will do (env KVORUM_SERVER, default " + DEFAULT_SERVER + ").")
+    private String server;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description =
+                    "Deadline for the whole request, failover included: 2s, 1m30s, or a number of milliseconds (default 5s).")
+    private String timeout;
+
+    @Mixin
+    private final CredentialOptions credentials = new CredentialOptions();
+
+    private KvClientOptions known;
+
+    /** The client's options. They are made once, for that may empty a pipe and print warnings. */
+    public KvClientOptions options(Console console) {
+        if (known == null) {
+            known = read(console);
+        }
+        return known;
+    }
+
+    private KvClientOptions read(Console console) {
+        String variable = console.env().getOrDefault("KVORUM_SERVER", "");
+        Credentials given = credentials(console);
+        String local = (given.impliesTls() ? "https://" : "http://") + DEFAULT_SERVER;
+        String text = server != null ? server : variable.isBlank() ? local : variable;
+        // Before the split, which would tear a password with a comma from its @.
+        if (Pattern.compile("(^|,|://)[^/]*@").matcher(text).find()) {
+            throw usage("The address of a node takes no user and password. " + CredentialOptions.HOW_TO_PASS);
+        }
+        List<String> endpoints = Arrays.stream(text.split(",", -1))
+                .map(String::strip)
+                .filter(endpoint -> !endpoint.isEmpty())
+                .toList();
+        try {
+            KvClientOptions options = KvClientOptions.of(endpoints).credentials(given);
+            return timeout == null ? options : options.timeout(timeout());
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    private Credentials credentials(Console console) {
+        try {
+            return credentials
+                    .addTo(KvClientOptions.of(DEFAULT_SERVER), console)
+                    .credentials();
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    /** The deadline that was asked for, or null: then the node's own default applies as well. */
+    public Duration timeout() {
+        if (timeout == null) {
+            return null;
+        }
+        Duration asked = DurationOption.read(command.commandLine(), "--timeout", timeout, TimeUnit.MILLISECONDS);
+        if (asked.isZero() || asked.toMillis() > Integer.MAX_VALUE) {
+            throw usage("--timeout is at least 1 ms and at most 24d, found " + timeout);
+        }
+        return asked;
+    }
+
+    private ParameterException usage(String sentence) {
+        return new ParameterException(command.commandLine(), sentence);
+    }
+}

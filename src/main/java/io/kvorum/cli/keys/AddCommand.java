@@ -1,0 +1,92 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.client.AddOptions;
+import io.kvorum.client.AddResult;
+import io.kvorum.version.WholeNumber;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "add",
+        description = "Add to a number atomically, and print the sum.",
+        exitCodeList = {
+            "0:the amount is added",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "4:the sum would break --min, --max or 64 bits, the value is no whole number, or the cluster cannot do this",
+            ExitStatusHelp.NO_WRITE_QUORUM
+        },
+        footer = {
+            "%nA key without a value counts from 0.",
+            "%nExamples:",
+            "  kvorum add visits",
+            "  kvorum add stock:42 -3 --min 0",
+            "  kvorum add mails:ada --max 100 --ttl 1h"
+        })
+public final class AddCommand extends ClientCommand {
+    @Mixin
+    private KeyArgument argument;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "AMOUNT",
+            description = "A whole number, negative to subtract; default 1.")
+    private String second;
+
+    @Option(
+            names = "--min",
+            paramLabel = "NUMBER",
+            description = "Add only if the sum is at least this; else exit with 4.")
+    private String min;
+
+    @Option(
+            names = "--max",
+            paramLabel = "NUMBER",
+            description = "Add only if the sum is at most this; else exit with 4.")
+    private String max;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "How long the key lives if this add creates it: 90s, 1h30m, 7d, PT30M.")
+    private String ttl;
+
+    @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
+    private String w;
+
+    @Mixin
+    private Format.Choice output;
+
+    public AddCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        String key = argument.keyBefore();
+        long amount = number("AMOUNT", argument.after(second, "AMOUNT", "1"));
+        Duration lifetime = ttl == null || keepsTtl(ttl) ? null : lifetime("--ttl", ttl);
+        AddOptions options = new AddOptions(
+                quorum(w), target().timeout(), lifetime, null, number("--min", min), number("--max", max));
+        AddResult result = askKv(client -> client.add(key, amount, options));
+        console().println(output.json() ? result.answer().encodePrettily() : Long.toString(result.value()));
+    }
+
+    private Long number(String name, String textOrNull) {
+        if (textOrNull == null) {
+            return null;
+        }
+        return WholeNumber.signed(textOrNull)
+                .orElseThrow(() ->
+                        usage(name + " must be a whole number of 64 bits like 5 or -1, found \"" + textOrNull + "\""));
+    }
+}

@@ -1,0 +1,43 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.Slips;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.vertx.core.json.JsonObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "count",
+        description = "Print how many keys there are.",
+        exitCodeList = {
+            "0:the number was printed, even if it is 0",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "4:a member runs a version without lists",
+            ExitStatusHelp.NO_READ_QUORUM
+        },
+        footer = {"%nExamples:", "  kvorum count", "  kvorum count user:"})
+public final class CountCommand extends ClientCommand {
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+    private String prefix = "";
+
+    @Mixin
+    private Format.Choice output;
+
+    public CountCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        long count = askKv(client -> client.count(prefix));
+        console().println(output.json() ? new JsonObject().put("count", count).encodePrettily() : Long.toString(count));
+        if (count == 0) {
+            Slips.patternHint(prefix).ifPresent(console()::tell);
+        }
+    }
+}

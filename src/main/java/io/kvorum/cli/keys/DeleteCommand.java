@@ -1,0 +1,172 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.backup.Writing;
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.command.Slips;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.client.DeleteOptions;
+import io.kvorum.client.DeleteResult;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.ListOptions;
+import io.kvorum.failure.FailureCode.Exit;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "delete",
+        description = "Delete keys. A key without a value is no error.",
+        exitCodeList = {
+            "0:the keys have no value now, whether they had one or not",
+            "1:refused by the node, or the question was not answered with yes",
+            ExitStatusHelp.USAGE,
+            "4:--if-match does not hold, or the cluster cannot do this yet",
+            "5:unavailable, or the outcome is unknown; some keys may be deleted"
+        },
+        footer = {
+            "%nExamples:",
+            "  kvorum delete hello",
+            "  kvorum delete hello --w all -o json",
+            "  kvorum delete hello --if-match node1@36de369d631f8723:7",
+            "  kvorum delete --prefix user:",
+            "  kvorum list user: | grep old | xargs kvorum delete",
+            "  kvorum delete -- -key-that-begins-with-a-dash"
+        })
+public final class DeleteCommand extends ClientCommand {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, any text.")
+    private String first;
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "More keys.")
+    private List<String> others = List.of();
+
+    @Option(names = KeySpelling.OPTION, paramLabel = "ENCODED", description = KeyArgument.ENCODED)
+    private List<String> encoded = List.of();
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Delete all keys that begin so.")
+    private String prefix;
+
+    @Option(names = "--all", description = "Delete all keys.")
+    private boolean all;
+
+    @Option(names = "--yes", description = "Do not ask before many keys are deleted.")
+    private boolean yes;
+
+    @Option(
+            names = "--context",
+            paramLabel = "TOKEN",
+            description = "The context of an earlier answer: what this delete covers.")
+    private String context;
+
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Delete only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
+    @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
+    private String w;
+
+    @Mixin
+    private Format.Choice output;
+
+    public DeleteCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        List<String> keys = keys();
+        DeleteOptions options =
+                matching(new DeleteOptions(quorum(w), target().timeout(), context), DeleteOptions::ifMatch, ifMatch);
+        check(keys);
+        if (keys.size() == 1) {
+            deleteOne(keys.get(0), options);
+        } else {
+            deleteMany(keys, options);
+        }
+    }
+
+    private List<String> keys() {
+        List<String> keys = new ArrayList<>(
+                Stream.concat(Stream.ofNullable(first), others.stream()).toList());
+        for (String key : encoded) {
+            keys.add(KeyArgument.decoded(key, this::usage));
+        }
+        return keys;
+    }
+
+    /** What a script forgot to fill in must not delete everything. */
+    private void check(List<String> keys) {
+        if ((keys.isEmpty() ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1) {
+            throw usage("Name either keys, or a --prefix, or --all");
+        }
+        if (prefix != null && prefix.isEmpty()) {
+            throw usage("The --prefix is empty; --all deletes all keys");
+        }
+        if (context != null && keys.size() != 1) {
+            throw usage("A --context belongs to one key");
+        }
+        if (ifMatch != null && keys.size() != 1) {
+            throw usage("An --if-match belongs to one key");
+        }
+        if (keys.isEmpty() && !yes && !console().answered()) {
+            throw usage("Nobody is at a terminal to be asked; --yes deletes without a question");
+        }
+    }
+
+    private void deleteOne(String key, DeleteOptions options) {
+        DeleteResult result = askKv(client -> client.delete(key, options));
+        console()
+                .println(
+                        output.json()
+                                ? result.answer().encodePrettily()
+                                : "deleted" + Evidence.acknowledged(result.replicas()));
+    }
+
+    private void deleteMany(List<String> keys, DeleteOptions options) {
+        askMore((session, client) -> {
+            Deletion deletion = new Deletion(session, client, options);
+            if (!keys.isEmpty()) {
+                deletion.delete(keys);
+            } else {
+                ListOptions list = ListOptions.of(all ? "" : prefix).timeout(target().timeout());
+                if (!yes) {
+                    ask(session.await(client.count(list.prefix())));
+                }
+                KeyPages.each(session, client, list, page -> {
+                    deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
+                    if (page.partial() && page.next() == null) {
+                        console().tell("warning: keys that this account may not read were not deleted");
+                    }
+                });
+            }
+            console()
+                    .println(
+                            output.json()
+                                    ? new JsonObject()
+                                            .put("deleted", deletion.count())
+                                            .encodePrettily()
+                                    : "deleted " + Writing.keys(deletion.count()));
+            if (prefix != null && deletion.count() == 0) {
+                Slips.patternHint(prefix).ifPresent(console()::tell);
+            }
+        });
+    }
+
+    private void ask(long count) {
+        String keys = Writing.keys(count) + (all ? "" : " with the prefix \"" + prefix + "\"");
+        if (count > 0 && !console().agrees("Delete " + keys + "?")) {
+            throw new CliException(Exit.ERROR, "not_confirmed", "Nothing was deleted");
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.kvorum.cli.keys;
+
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.cli.terminal.Table;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.SiblingView;
+import io.kvorum.json.Utf8;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Value;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Says how a list of keys looks, page by page, so that a long one takes no memory. */
+public interface KeyPrinter {
+    /** The lines for the next entries, without a line end behind the last. */
+    List<String> lines(List<KeyEntry> entries);
+
+    /**
+     * The lines that end the list.
+     *
+     * @param next the last key when there are more; else null
+     * @param incomplete whether some keys had too few replicas
+     */
+    default List<String> end(String next, boolean incomplete) {
+        return List.of();
+    }
+
+    /** One key a line. */
+    static KeyPrinter keys() {
+        return entries ->
+                entries.stream().map(entry -> KeySpelling.of(entry.key())).toList();
+    }
+
+    /** One key a line, and its value behind a tab. A prefix has neither. */
+    static KeyPrinter values() {
+        return entries -> entries.stream()
+                .map(entry -> KeySpelling.of(entry.key()) + (entry.isPrefix() ? "" : "\t" + shown(entry)))
+                .toList();
+    }
+
+    /** The values for a person, in one line: line ends and tabs as JSON writes them, and of bytes only how many. */
+    static String shown(KeyEntry entry) {
+        return entry.siblings().stream()
+                .filter(sibling -> !sibling.tombstone())
+                .map(SiblingView::value)
+                .map(KeyPrinter::shown)
+                .collect(Collectors.joining(" | "));
+    }
+
+    private static String shown(Value value) {
+        return Utf8.isValid(value.bytes())
+                ? value.asText().replace("\n", "\\n").replace("\t", "\\t")
+                : "(" + value.bytes().length + " bytes)";
+    }
+
+    /** Aligned columns, which may grow from page to page. */
+    final class Columns implements KeyPrinter {
+        private final boolean values;
+        private final Table table;
+
+        Columns(boolean values) {
+            this.values = values;
+            // A value may have spaces: nothing stands behind it.
+            this.table = values
+                    ? new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES", "VALUE")
+                    : new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES");
+        }
+
+        @Override
+        public List<String> lines(List<KeyEntry> entries) {
+            for (KeyEntry entry : entries) {
+                String key = KeySpelling.of(entry.key());
+                Long bytes = entry.isPrefix() ? null : Long.valueOf(entry.bytes());
+                if (values) {
+                    table.row(
+                            key,
+                            bytes,
+                            type(entry),
+                            changed(entry),
+                            entry.expires(),
+                            entry.isPrefix() ? null : shown(entry));
+                } else {
+                    table.row(key, bytes, type(entry), changed(entry), entry.expires());
+                }
+            }
+            return table.takeLines();
+        }
+
+        private static String type(KeyEntry entry) {
+            return entry.contentType() == null ? null : entry.contentType().replace(" ", "");
+        }
+
+        private static Instant changed(KeyEntry entry) {
+            return entry.timestamp() == null
+                    ? null
+                    : Instant.ofEpochMilli(
+                            HybridTimestamp.parse(entry.timestamp()).millis());
+        }
+    }
+
+    /** What a node answers, with an entry a line, however many pages it took. */
+    final class Document implements KeyPrinter {
+        private final boolean hasDelimiter;
+        /** They stand behind all keys, so they wait here until the end. */
+        private final JsonArray prefixes = new JsonArray();
+
+        private String last;
+
+        Document(boolean hasDelimiter) {
+            this.hasDelimiter = hasDelimiter;
+        }
+
+        @Override
+        public List<String> lines(List<KeyEntry> entries) {
+            List<String> lines = new ArrayList<>();
+            for (KeyEntry entry : entries) {
+                if (entry.isPrefix()) {
+                    prefixes.add(entry.key());
+                } else {
+                    lines.add(last == null ? "{\"keys\":[" : last + ",");
+                    last = asStored(entry).encode();
+                }
+            }
+            return lines;
+        }
+
+        /** Documents as they were stored, for {@code import} takes this list: a number that was parsed may have lost digits. */
+        public static JsonObject asStored(KeyEntry entry) {
+            JsonObject answer = entry.answer();
+            JsonArray siblings = answer.getJsonArray("siblings", JsonArray.of(answer));
+            for (int i = 0; i < entry.siblings().size(); i++) {
+                Value value = entry.siblings().get(i).value();
+                if (value != null && value.isJson()) {
+                    String oneLine = value.asText().replace('\n', ' ').replace('\r', ' ');
+                    siblings.getJsonObject(i).put("value", new RawValue(oneLine));
+                }
+            }
+            return answer;
+        }
+
+        @Override
+        public List<String> end(String next, boolean incomplete) {
+            String end = "]" + (hasDelimiter ? ",\"prefixes\":" + prefixes.encode() : "")
+                    + (next == null ? "" : ",\"next\":" + Json.encode(next))
+                    + (incomplete ? ",\"incomplete\":true" : "") + "}";
+            return last == null ? List.of("{\"keys\":[" + end) : List.of(last, end);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.Slips;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.ListOptions;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "list",
+        description = "Print the keys, one a line, in the order of their bytes.",
+        exitCodeList = {
+            "0:the list is whole, even if it is empty",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:with --partial: some keys had too few replicas, and may be missing",
+            "4:a member runs a version without lists, --delimiter or --partial",
+            "5:no node or too few replicas answered in time; the list may be cut short"
+        },
+        footer = {
+            "%nA key that a shell could misread, as one with a space or a line end, stands as --key=my%%20key."
+                    + " The commands take this word instead of the key.",
+            "%nExamples:",
+            "  kvorum list",
+            "  kvorum list user: --long",
+            "  kvorum list photos/ --delimiter /",
+            "  kvorum list user: --limit 100 --after user:1041",
+            "  kvorum list user: --values -o json | jq .keys",
+            "  kvorum list user: | xargs -n 1 kvorum get"
+        })
+public final class ListCommand extends ClientCommand {
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so; * is no wildcard.")
+    private String prefix = "";
+
+    @Option(
+            names = {"-l", "--long"},
+            description = "Print a table: key, bytes, content type, when it was changed, and when it expires.")
+    private boolean isLong;
+
+    @Option(names = "--values", description = "Print the values as well.")
+    private boolean values;
+
+    @Option(
+            names = "--delimiter",
+            paramLabel = "TEXT",
+            description =
+                    "List a directory: of keys that have TEXT behind the prefix, print only the beginning up to it, once.")
+    private String delimiter;
+
+    @Option(names = "--limit", paramLabel = "N", description = "Print at most so many keys.")
+    private Integer limit;
+
+    @Option(
+            names = "--after",
+            paramLabel = "KEY",
+            description = "Begin after this key, written as this command prints it.")
+    private String after;
+
+    @Option(names = "--partial", description = "If some keys have too few replicas, list what the other nodes hold.")
+    private boolean partial;
+
+    @Mixin
+    private Format.Choice output;
+
+    private boolean foundKeys;
+    private boolean incomplete;
+
+    public ListCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        if (limit != null && limit < 1) {
+            throw usage("--limit is at least 1, found " + limit);
+        }
+        if ("".equals(delimiter)) {
+            throw usage("--delimiter is empty; give a separator like /, or leave it out to list all keys");
+        }
+        ListOptions options = new ListOptions(
+                prefix, cursor(), limit == null ? 0 : limit, values, target().timeout(), delimiter, partial);
+        KeyPrinter printer = printer();
+        askMore((session, client) -> {
+            String next = KeyPages.each(session, client, options, page -> {
+                List<KeyEntry> entries = page.entriesAndPrefixes();
+                foundKeys |= !entries.isEmpty();
+                incomplete |= page.incomplete();
+                print(printer.lines(entries));
+            });
+            print(printer.end(next, incomplete));
+        });
+        if (incomplete) {
+            throw CliException.incomplete("The list is partial");
+        }
+        if (!foundKeys && after == null) {
+            Slips.patternHint(prefix).ifPresent(console()::tell);
+        }
+    }
+
+    private KeyPrinter printer() {
+        if (output.json()) {
+            return new KeyPrinter.Document(delimiter != null);
+        }
+        if (isLong) {
+            return new KeyPrinter.Columns(values);
+        }
+        return values ? KeyPrinter.values() : KeyPrinter.keys();
+    }
+
+    private void print(List<String> lines) {
+        if (!lines.isEmpty()) {
+            console().println(String.join("\n", lines));
+        }
+    }
+
+    private String cursor() {
+        try {
+            return after == null ? null : KeySpelling.read(after);
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+}

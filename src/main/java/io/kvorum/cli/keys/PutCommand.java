@@ -1,0 +1,187 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.client.PutOptions;
+import io.kvorum.client.PutResult;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.json.Utf8;
+import io.kvorum.version.Value;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "put",
+        description = "Write a value to a key.",
+        exitCodeList = {
+            "0:the value is written",
+            "1:refused by the node, or the value could not be read",
+            ExitStatusHelp.USAGE,
+            "4:--if-absent or --if-match does not hold, the key has too many siblings, or the cluster cannot do this yet",
+            ExitStatusHelp.NO_WRITE_QUORUM
+        },
+        footer = {
+            "%nWithout --type, bytes that are UTF-8 are stored as text and others as application/octet-stream.",
+            "%nExamples:",
+            "  kvorum put hello world",
+            "  echo -n world | kvorum put hello -",
+            "  kvorum put settings --json '{\"colour\":\"green\"}'",
+            "  kvorum put photos/cat.png @cat.png --type image/png",
+            "  kvorum put session:7 Ada --ttl 10m",
+            "  kvorum put user:ada Ada --if-absent",
+            "  kvorum put user:ada Lovelace --if-match node1@36de369d631f8723:7",
+            "  kvorum put hello @world --raw-value",
+            "  kvorum put temperature -- -5",
+            "  kvorum put hello \"new world\" --w all \\",
+            "    --context \"$(kvorum get hello -o json | jq -r .context)\""
+        })
+public final class PutCommand extends ClientCommand {
+    /** Far above any sensible limit of a node, and still safe to hold twice in memory. */
+    private static final int MAX_VALUE_BYTES = 64 << 20;
+
+    @Mixin
+    private KeyArgument argument;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VALUE",
+            description = "The value; - reads it from standard input, @FILE from a file.")
+    private String second;
+
+    @Option(names = "--raw-value", description = "Take VALUE as it is, also when it is - or begins with @.")
+    private boolean rawValue;
+
+    @Option(names = "--type", paramLabel = "TYPE", description = "Store the bytes as they are, with this content type.")
+    private String type;
+
+    @Option(
+            names = "--json",
+            description = "Take VALUE as a JSON document, which the node then checks and answers with as such.")
+    private boolean json;
+
+    @Option(
+            names = "--context",
+            paramLabel = "TOKEN",
+            description = "The context of an earlier answer: what this write replaces.")
+    private String context;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "How long the value lives: 90s, 1h30m, 7d, PT30M; keep leaves the expiry as it is.")
+    private String ttl;
+
+    @Option(names = "--if-absent", description = "Write only if the key has no value; else exit with 4.")
+    private boolean ifAbsent;
+
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Write only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
+    @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
+    private String w;
+
+    @Mixin
+    private Format.Choice output;
+
+    public PutCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        if (json && type != null) {
+            throw usage("Take --json or --type: the type of a JSON document is that of JSON");
+        }
+        if (ifAbsent && ifMatch != null) {
+            throw usage("Take --if-absent or --if-match: a key without a value has no ETag");
+        }
+        PutOptions plain = withTtl(new PutOptions(quorum(w), target().timeout(), context, false));
+        PutOptions options = ifAbsent ? plain.ifAbsent() : matching(plain, PutOptions::ifMatch, ifMatch);
+        String key = argument.keyBefore();
+        byte[] bytes = bytes(argument.after(second, "VALUE"));
+        Value stored = json ? document(bytes) : new Value(bytes, type);
+        PutResult result = askKv(client -> client.put(key, stored, options));
+        console()
+                .println(
+                        output.json()
+                                ? result.answer().encodePrettily()
+                                : "stored" + ExpireCommand.until(result) + Evidence.acknowledged(result.replicas()));
+    }
+
+    private PutOptions withTtl(PutOptions options) {
+        if (ttl == null) {
+            return options;
+        }
+        return keepsTtl(ttl) ? options.keepTtl() : options.ttl(lifetime("--ttl", ttl));
+    }
+
+    private Value document(byte[] bytes) {
+        String text = Utf8.decodeOrNull(bytes);
+        if (text == null) {
+            throw notJson("The value is not valid UTF-8, as JSON is");
+        }
+        try {
+            return Value.json(text);
+        } catch (IllegalArgumentException e) {
+            throw notJson(e.getMessage());
+        }
+    }
+
+    private static CliException notJson(String why) {
+        return new CliException(Exit.ERROR, FailureCode.INVALID_REQUEST.code(), why);
+    }
+
+    private byte[] bytes(String value) {
+        if (!rawValue && value.equals("-")) {
+            return read(console().in(), "standard input");
+        }
+        if (!rawValue && value.startsWith("@")) {
+            String file = value.substring(1);
+            try (InputStream content = Files.newInputStream(TypedPath.of(file))) {
+                return read(content, file);
+            } catch (NoSuchFileException e) {
+                throw unreadable(file, "there is no such file");
+            } catch (InvalidPathException | IOException e) {
+                throw unreadable(file, e.getMessage());
+            }
+        }
+        return value.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] read(InputStream content, String name) {
+        try {
+            byte[] bytes = content.readNBytes(MAX_VALUE_BYTES + 1);
+            if (bytes.length > MAX_VALUE_BYTES) {
+                throw new CliException(
+                        Exit.ERROR,
+                        FailureCode.TOO_LARGE.code(),
+                        name + " is longer than " + MAX_VALUE_BYTES + " bytes, the most this command sends");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw unreadable(name, e.getMessage());
+        }
+    }
+
+    private static CliException unreadable(String name, String why) {
+        return new CliException(Exit.ERROR, "error", "Reading " + name + " failed: " + why);
+    }
+}

@@ -1,0 +1,92 @@
+package io.kvorum.cli.keys;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.client.DeleteOptions;
+import io.kvorum.client.GetResult;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.json.Utf8;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "take",
+        description = "Delete a key and print its value. Only one caller gets it.",
+        exitCodeList = {
+            "0:the value was deleted and printed",
+            ExitStatusHelp.REFUSED,
+            ExitStatusHelp.USAGE,
+            "3:the key has no value, or somebody else took it",
+            "4:--if-match does not hold, or the cluster cannot do this",
+            ExitStatusHelp.NO_WRITE_QUORUM
+        },
+        footer = {
+            "%nFormats:",
+            "  text  the bare value, and a line end after it when it is text (default)",
+            "  raw   the value's bytes and nothing else",
+            "  json  the whole answer",
+            "%nExamples:",
+            "  kvorum take reset:4f1c",
+            "  kvorum take jobs/17 -o raw > job.tar"
+        })
+public final class TakeCommand extends ClientCommand {
+    private enum Output {
+        TEXT,
+        RAW,
+        JSON;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Mixin
+    private KeyArgument argument;
+
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            description = "Take it only if the value has this ETag (see get -o etag); else exit with 4.")
+    private String ifMatch;
+
+    @Option(names = "--w", paramLabel = "W", description = "Acks to wait for: a number, one, quorum or all.")
+    private String w;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "text, raw or json.")
+    private Output output = Output.TEXT;
+
+    public TakeCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        String key = argument.key();
+        DeleteOptions options =
+                matching(new DeleteOptions(quorum(w), target().timeout(), null), DeleteOptions::ifMatch, ifMatch);
+        GetResult result = askKv(client -> client.take(key, options));
+        if (!result.found()) {
+            throw new CliException(
+                    Exit.NOT_FOUND, FailureCode.NOT_FOUND.code(), "The key \"" + key + "\" has no value");
+        }
+        if (output == Output.JSON) {
+            console().println(result.answer().encodePrettily());
+            return;
+        }
+        byte[] bytes = result.value().bytes();
+        console().print(bytes);
+        if (output == Output.TEXT && Utf8.isValid(bytes)) {
+            console().println("");
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.kvorum.cli.locks;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.DurationOption;
+import io.kvorum.cli.command.Failures;
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.process.CaughtSignals;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.client.ConflictException;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.port.Clock;
+import io.kvorum.recipe.KvLock;
+import io.kvorum.recipe.KvSharedData;
+import io.kvorum.recipe.LockHeldException;
+import io.kvorum.recipe.LockOptions;
+import io.kvorum.runtime.SystemClock;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "lock",
+        customSynopsis = "kvorum lock [OPTIONS] NAME -- COMMAND...",
+        description = {
+            "Run a command while holding a lock.",
+            "The command finds the fencing token in " + LockCommand.TOKEN + ", and is ended when the lock is lost."
+                    + " Signals are passed on to it. The lock is held until its background jobs have ended too."
+        },
+        exitCodeList = {
+            "any:that of the command, which may also be one of the following",
+            "0:also with --skip-if-held, when the command did not run",
+            "1:the lock was lost and the command ended, or the node refused",
+            "2:the command line cannot be understood",
+            "4:somebody else held the lock until the end of the wait",
+            "5:the cluster could not help until the end of the wait",
+            "127:the command could not be started",
+            "128+N:signal N ended the wait or the command"
+        },
+        footer = {
+            "%nThe command does not get KVORUM_TOKEN. If it needs the account too, use KVORUM_TOKEN_FILE.",
+            "%nExamples:",
+            "  kvorum lock migration -- ./migrate.sh",
+            "  kvorum lock report --wait 0 -- make report",
+            "  kvorum lock nightly --at-least 5m --skip-if-held -- ./nightly.sh"
+        })
+public final class LockCommand extends ClientCommand {
+    static final String TOKEN = "KVORUM_LOCK_TOKEN";
+
+    /** The wait goes in steps, so that a signal ends it soon. */
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    private final Clock clock = new SystemClock();
+
+    @Spec
+    private CommandSpec lockSpec;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lock, any text. Its key is lock:NAME.")
+    private String name;
+
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
+    private List<String> words;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description =
+                    "Give up after so long: 90s, 10m; 0 tries once (default: no limit, but 0 with --at-least or --skip-if-held).")
+    private String wait;
+
+    @Option(
+            names = "--at-least",
+            paramLabel = "TIME",
+            description = "Keep others out for so long after taking the lock, also if the command ends sooner or fails."
+                    + " This process does not stay for that.")
+    private String atLeast;
+
+    @Option(
+            names = "--skip-if-held",
+            description = "If somebody else holds the lock, print nothing and exit with 0 instead of 4. For cron.")
+    private boolean skipIfHeld;
+
+    @Option(
+            names = "--lease",
+            paramLabel = "TIME",
+            description = "The lock is lost when no renewal succeeds for so long (default 20s).")
+    private String lease = "20s";
+
+    @Option(
+            names = "--kill-after",
+            paramLabel = "TIME",
+            description = "From the signal that tells the command to end until SIGKILL (default 10s).")
+    private String killAfter = "10s";
+
+    @Option(
+            names = "--max-skew",
+            paramLabel = "TIME",
+            description = "How far the clocks of the nodes may differ (default 10s).")
+    private String maxSkew = "10s";
+
+    private int status;
+    private boolean commandStarted;
+
+    public LockCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        checkWords();
+        Duration grace = time("--kill-after", killAfter);
+        LockOptions options = options(grace);
+        try (CaughtSignals signals = new CaughtSignals(clock)) {
+            status = ask(target().options(console()), (session, nodes) -> {
+                KvSharedData shared = KvSharedData.create(session.vertx(), KvClient.http(session.vertx(), nodes));
+                Optional<KvLock> lock = acquire(session, shared, options, signals);
+                if (lock.isEmpty()) {
+                    return signals.peek().map(CaughtSignals.Signal::exitStatus).orElse(0);
+                }
+                try {
+                    return run(lock.get(), grace, signals);
+                } finally {
+                    release(session, lock.get());
+                }
+            });
+        }
+    }
+
+    @Override
+    protected int exitStatus() {
+        return status;
+    }
+
+    /** If the name is a variable that nobody set, the program would be taken for the name, and its first argument would be run. */
+    private void checkWords() {
+        List<String> typed = lockSpec.commandLine().getParseResult().originalArgs();
+        if (name.isEmpty() || words == null || typed.indexOf("--") != typed.size() - words.size() - 1) {
+            throw usage(
+                    "Expected the name of the lock, then --, then the command, as in: kvorum lock report -- make report");
+        }
+    }
+
+    private LockOptions options(Duration grace) {
+        try {
+            return LockOptions.DEFAULT
+                    .lease(time("--lease", lease))
+                    // With the grace in the margin, the command is dead before anybody else gets the lock.
+                    .margin(time("--max-skew", maxSkew).plus(grace))
+                    .maxWait(maxWait())
+                    .atLeast(atLeast == null ? Duration.ZERO : time("--at-least", atLeast))
+                    .holder(holder());
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    private Duration maxWait() {
+        if (wait != null) {
+            return time("--wait", wait);
+        }
+        // Machines that waited for a job which shall run once would run it one after the other.
+        return atLeast != null || skipIfHeld ? Duration.ZERO : ChronoUnit.FOREVER.getDuration();
+    }
+
+    private Duration time(String option, String text) {
+        return DurationOption.read(lockSpec.commandLine(), option, text, TimeUnit.SECONDS);
+    }
+
+    private static String holder() {
+        try {
+            return "process " + ProcessHandle.current().pid() + " on "
+                    + InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return LockOptions.DEFAULT.holder();
+        }
+    }
+
+    /** Empty when a signal has ended the wait, or the command is skipped. */
+    private Optional<KvLock> acquire(Session session, KvSharedData shared, LockOptions options, CaughtSignals signals) {
+        long startNanos = clock.nanoTime();
+        Duration step = Duration.ZERO;
+        Class<?> told = null;
+        while (true) {
+            try {
+                return Optional.of(session.await(shared.lock(name, options.maxWait(step))));
+            } catch (LockHeldException | UnavailableException | UnknownOutcomeException | ConflictException e) {
+                if (signals.peek().isPresent()) {
+                    return Optional.empty();
+                }
+                Duration left = options.maxWait().minusNanos(clock.nanoTime() - startNanos);
+                boolean quiet = skipIfHeld && e instanceof LockHeldException;
+                if (quiet && left.isNegative()) {
+                    return Optional.empty();
+                }
+                if (left.isNegative() || isHopeless(e, told == null)) {
+                    throw reported(e);
+                }
+                if (told != e.getClass()) {
+                    told = e.getClass();
+                    if (!quiet) {
+                        console().tell("Waiting: " + e.getMessage());
+                    }
+                }
+                step = left.compareTo(STEP) < 0 ? left : STEP;
+            }
+        }
+    }
+
+    /**
+     * A wait without a limit might never end if the address is wrong, which is likely when no node answers from the start. The same goes
+     * for a cluster that nobody upgrades.
+     */
+    private boolean isHopeless(RuntimeException failure, boolean first) {
+        if (failure instanceof ConflictException refusal) {
+            return wait == null || !refusal.code().equals(Optional.of(FailureCode.LEVEL_NOT_REACHED));
+        }
+        return wait == null && first && failure instanceof UnavailableException silence && silence.status() == 0;
+    }
+
+    private static RuntimeException reported(RuntimeException failure) {
+        if (failure instanceof ConflictException refusal) {
+            // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
+            return new CliException(Exit.ERROR, Failures.name(refusal), refusal.detail());
+        }
+        return failure instanceof LockHeldException
+                ? new CliException(Exit.CONFLICT, "lock_held", failure.getMessage())
+                : failure;
+    }
+
+    private int run(KvLock lock, Duration grace, CaughtSignals signals) {
+        CompletableFuture<String> lost = lock.lost().toCompletionStage().toCompletableFuture();
+        int commandStatus;
+        try (Job job = new Job(signals, grace, clock, console()::tell)) {
+            try {
+                commandStatus = job.run(words, Map.of(TOKEN, Long.toString(lock.token())), lost);
+            } finally {
+                commandStarted = job.hasStarted();
+            }
+        }
+        if (signals.termination().isPresent()) {
+            return signals.termination().orElseThrow().exitStatus();
+        }
+        if (!lock.isHeld()) {
+            throw new CliException(
+                    Exit.ERROR,
+                    "lock_lost",
+                    "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
+        }
+        return commandStatus;
+    }
+
+    /** The work is done by now, so a failure here does not change the exit status. */
+    private void release(Session session, KvLock lock) {
+        boolean held = lock.isHeld();
+        try {
+            // A command that never started has not used its turn, so another machine may run it.
+            session.await(commandStarted ? lock.unlock() : lock.unlockNow());
+        } catch (KvClientException e) {
+            if (held) {
+                console().tell("The lock may stay taken until its lease is over: " + e.detail());
+            }
+        }
+    }
+}

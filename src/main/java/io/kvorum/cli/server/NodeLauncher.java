@@ -1,0 +1,168 @@
+package io.kvorum.cli.server;
+
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.RawClient;
+import io.kvorum.config.Address;
+import io.kvorum.config.ConfigError;
+import io.kvorum.config.ConfigException;
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.config.HttpConfig;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.node.EventLoops;
+import io.kvorum.node.Node;
+import io.kvorum.runtime.HeapGuard;
+import io.kvorum.runtime.MachineMemory;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.json.jackson.JacksonCodec;
+import io.vertx.core.transport.Transport;
+import java.io.PrintWriter;
+import java.security.Security;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a node as a process of its own: configuration, log, signals, exit status. */
+public final class NodeLauncher implements ServerLauncher {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLauncher.class);
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    public NodeLauncher(PrintWriter out, PrintWriter err) {
+        this.out = out;
+        this.err = err;
+    }
+
+    /**
+     * Blocks until the node ended.
+     *
+     * @return 0 after a graceful stop, 2 when the configuration is not valid, 5 when the node did not start and may do so later,
+     *     3 when it ran out of memory, 1 for any other failure
+     */
+    @Override
+    public int run(ServerArgs args) {
+        KvorumConfig config;
+        try {
+            config = ConfigLoader.load(args.conf(), args.env(), args.flags());
+            requirePort(config);
+        } catch (ConfigException e) {
+            e.errors().forEach(error -> err.println("kvorum: " + error));
+            err.println("kvorum: the configuration has " + e.errors().size()
+                    + (e.errors().size() == 1 ? " error" : " errors") + "; nothing was started");
+            err.flush();
+            return Exit.USAGE;
+        }
+        if (args.checkConfig()) {
+            config.warnings().forEach(warning -> err.println("kvorum: warning: " + warning));
+            err.flush();
+            out.println("The configuration is valid.");
+            out.flush();
+            return Exit.OK;
+        }
+        Logging.configure(config.log());
+        if (config.isGuarded()) {
+            Logging.keepAuditTrail();
+        }
+        // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
+        LOG.info("Configuration in force: {}", new JacksonCodec().toString(config.toJson()));
+        int status = runNode(config, args);
+        Logging.flush();
+        return status;
+    }
+
+    /** An application has the event bus; a process of its own could be asked nothing. */
+    private static void requirePort(KvorumConfig config) {
+        if (!config.http().listens()) {
+            throw new ConfigException(List.of(new ConfigError(
+                    "http.port",
+                    "the configuration",
+                    Integer.toString(HttpConfig.NO_PORT),
+                    "0..65535: only a node inside an application can do without a port")));
+        }
+    }
+
+    /** The node itself remembers where names lead, and not for long: a restarted container may have another address. */
+    private static void rememberNoNames() {
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    }
+
+    private static Vertx newVertx(Transport transport, int eventLoops) {
+        Vertx vertx = Vertx.builder()
+                .withTransport(transport)
+                .with(new VertxOptions()
+                        // One class loader has everything, and each event would set it anew.
+                        .setDisableTCCL(true)
+                        .setEventLoopPoolSize(eventLoops)
+                        .setFileSystemOptions(new FileSystemOptions()
+                                .setFileCachingEnabled(false)
+                                .setClassPathResolvingEnabled(false)))
+                .build();
+        LOG.info("Sockets are served by {}", transport.name());
+        if (eventLoops > 1) {
+            LOG.info("The node has {} event loops (node.eventLoops)", eventLoops);
+        }
+        return vertx;
+    }
+
+    private static int runNode(KvorumConfig config, ServerArgs args) {
+        long heapBytes;
+        try {
+            heapBytes = MachineMemory.heapBytes();
+        } catch (IllegalArgumentException e) {
+            LOG.error("Node {} did not start: {}", config.node().id(), e.getMessage());
+            return Exit.USAGE;
+        }
+        rememberNoNames();
+        NodeRun run = NodeRun.begin();
+        int eventLoops = Objects.requireNonNullElse(
+                config.node().eventLoops(),
+                EventLoops.suitedTo(Runtime.getRuntime().availableProcessors(), heapBytes));
+        Vertx vertx;
+        try {
+            vertx = Transports.start(config.http().transport(), transport -> newVertx(transport, eventLoops));
+        } catch (IllegalStateException e) {
+            LOG.error("Node {} did not start: {}", config.node().id(), e.getMessage());
+            return Exit.ERROR;
+        }
+        HeapGuard.start(vertx);
+        Node.start(vertx, config, args.salvage(), eventLoops)
+                .onSuccess(node -> {
+                    run.started(node);
+                    LOG.info(
+                            "Node {} is ready at {}://{}, members: {}",
+                            config.node().id(),
+                            config.tls().isOn() ? "https" : "http",
+                            config.http().advertisedAddress(node.port()),
+                            node.memberIds());
+                    if (args.stopWhenReady()) {
+                        askOnce(vertx, config.http().host(), node.port())
+                                .onSuccess(answered -> run.stop(Exit.OK))
+                                .onFailure(failure -> {
+                                    LOG.error("The node does not answer: {}", failure.getMessage());
+                                    run.stop(Exit.ERROR);
+                                });
+                    }
+                })
+                .onFailure(failure -> {
+                    LOG.error("Node {} did not start: {}", config.node().id(), failure.getMessage());
+                    LOG.debug("The failure in full", failure);
+                    run.failed(failure);
+                });
+        int status = run.await();
+        vertx.close();
+        return status;
+    }
+
+    /** What clients get depends on more than the node's own word; and an archive of classes then has those of a request. */
+    private static Future<?> askOnce(Vertx vertx, String host, int port) {
+        Address address = new Address(Address.isWildcard(host) ? Address.LOOPBACK : host, port);
+        RawClient client = RawClient.http(vertx, KvClientOptions.of(address.toString()));
+        return client.ready().eventually(client::close);
+    }
+}

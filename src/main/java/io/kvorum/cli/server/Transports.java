@@ -1,0 +1,71 @@
+package io.kvorum.cli.server;
+
+import io.kvorum.config.SocketTransport;
+import io.vertx.core.transport.Transport;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kernel's interfaces to sockets, as far as this machine has them. */
+final class Transports {
+    private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
+
+    private Transports() {}
+
+    /**
+     * Starts something on the transport that is wanted, or on the best one that works. Only a start shows whether io_uring does:
+     * older kernels give a process a small ring, and then no memory for those that are needed.
+     *
+     * @param starting throws what it likes when the transport does not work
+     * @throws IllegalStateException when the one that is wanted cannot be used here; the message says why
+     */
+    static <T> T start(SocketTransport wanted, Function<Transport, T> starting) {
+        return switch (wanted) {
+            case AUTO -> startBest(starting);
+            case IO_URING -> started(wanted, Transport.IO_URING, starting);
+            case EPOLL -> started(wanted, Transport.EPOLL, starting);
+            case JDK -> starting.apply(Transport.NIO);
+        };
+    }
+
+    private static <T> T startBest(Function<Transport, T> starting) {
+        for (Transport transport : List.of(Transport.IO_URING, Transport.EPOLL)) {
+            if (transport.available()) {
+                try {
+                    return starting.apply(transport);
+                } catch (RuntimeException e) {
+                    LOG.info("Sockets are not served by {}: {}", transport.name(), reason(e));
+                }
+            }
+        }
+        return starting.apply(Transport.NIO);
+    }
+
+    private static <T> T started(SocketTransport wanted, Transport transport, Function<Transport, T> starting) {
+        if (!transport.available()) {
+            throw unusable(wanted, transport.unavailabilityCause());
+        }
+        try {
+            return starting.apply(transport);
+        } catch (RuntimeException e) {
+            throw unusable(wanted, e);
+        }
+    }
+
+    private static IllegalStateException unusable(SocketTransport wanted, Throwable cause) {
+        return new IllegalStateException(
+                "http.transport is " + wanted.name().toLowerCase(Locale.ROOT) + ", which does not work here ("
+                        + reason(cause) + "); set it to auto",
+                cause);
+    }
+
+    private static String reason(Throwable cause) {
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return String.valueOf(root.getMessage());
+    }
+}

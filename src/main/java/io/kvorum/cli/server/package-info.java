@@ -1,0 +1,2 @@
+/** The {@code server} command, which runs a node as a process with its log, signals and exit status. */
+package io.kvorum.cli.server;

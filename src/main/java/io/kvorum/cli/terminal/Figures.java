@@ -1,0 +1,30 @@
+package io.kvorum.cli.terminal;
+
+import java.util.Locale;
+
+/** Numbers as people read them. */
+public final class Figures {
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+
+    private Figures() {}
+
+    /** Rounding must not turn some keys into none or all. */
+    public static String percent(double share) {
+        double shown = share == 0 || share == 1 ? share : Math.max(0.001, Math.min(0.999, share));
+        return String.format(Locale.ROOT, "%.1f%%", shown * 100);
+    }
+
+    /** Null for null. */
+    public static String size(Long bytes) {
+        if (bytes == null) {
+            return null;
+        }
+        double left = bytes;
+        int unit = 0;
+        while (left >= 1024 && unit < UNITS.length - 1) {
+            left /= 1024;
+            unit++;
+        }
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f%s" : "%.1f%s", left, UNITS[unit]);
+    }
+}

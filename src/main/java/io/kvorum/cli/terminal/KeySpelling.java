@@ -1,0 +1,95 @@
+package io.kvorum.cli.terminal;
+
+import io.kvorum.json.Utf8;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/**
+ * How a key stands in a list, so that a shell, {@code xargs} and {@code read} hand it on as one word, unchanged, and a terminal
+ * obeys nothing in it. Most keys stand as they are. Any other is {@code --key=} and its percent-encoded text: an option that
+ * the commands take instead of a key, which no plain key can be mistaken for.
+ */
+public final class KeySpelling {
+    public static final String OPTION = "--key";
+
+    private static final String ENCODED = OPTION + "=";
+    private static final String PLAIN = "%+,-./:=@^_~";
+    /** To some shell these say something at the beginning of a word. */
+    private static final String NEVER_FIRST = "-=~";
+
+    private KeySpelling() {}
+
+    /** The word that stands for a key. */
+    public static String of(String key) {
+        boolean plain = key.codePoints().allMatch(c -> isPlain(c)) && NEVER_FIRST.indexOf(key.charAt(0)) < 0;
+        if (plain) {
+            return key;
+        }
+        StringBuilder word = new StringBuilder(ENCODED);
+        key.codePoints().forEach(c -> {
+            boolean isFirst = word.length() == ENCODED.length();
+            if (c != '%' && isPlain(c) && !(isFirst && NEVER_FIRST.indexOf(c) >= 0)) {
+                word.appendCodePoint(c);
+            } else {
+                for (byte b : Character.toString(c).getBytes(StandardCharsets.UTF_8)) {
+                    word.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
+                }
+            }
+        });
+        return word.toString();
+    }
+
+    private static boolean isPlain(int c) {
+        if (c < 0x80) {
+            return Character.isLetterOrDigit(c) || PLAIN.indexOf(c) >= 0;
+        }
+        return switch (Character.getType(c)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR,
+                    Character.SPACE_SEPARATOR,
+                    Character.PRIVATE_USE,
+                    Character.SURROGATE,
+                    Character.UNASSIGNED -> false;
+            default -> true;
+        };
+    }
+
+    /**
+     * The key that a word stands for, wherever only words of a list are given.
+     *
+     * @throws IllegalArgumentException saying what is wrong with its encoding
+     */
+    public static String read(String word) {
+        return word.startsWith(ENCODED) ? decode(word.substring(ENCODED.length())) : word;
+    }
+
+    /**
+     * The key that the option's value stands for.
+     *
+     * @throws IllegalArgumentException saying what is wrong with its encoding
+     */
+    public static String decode(String encoded) {
+        byte[] raw = encoded.getBytes(StandardCharsets.UTF_8);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length);
+        for (int i = 0; i < raw.length; i++) {
+            if (raw[i] != '%') {
+                bytes.write(raw[i]);
+                continue;
+            }
+            if (i + 2 >= raw.length || !HexFormat.isHexDigit(raw[i + 1]) || !HexFormat.isHexDigit(raw[i + 2])) {
+                throw new IllegalArgumentException(
+                        "In \"" + encoded + "\" a % is not followed by two hex digits; % itself is %25");
+            }
+            bytes.write(HexFormat.fromHexDigit(raw[i + 1]) << 4 | HexFormat.fromHexDigit(raw[i + 2]));
+            i += 2;
+        }
+        String key = Utf8.decodeOrNull(bytes.toByteArray());
+        if (key == null) {
+            throw new IllegalArgumentException("The bytes that \"" + encoded + "\" stands for are not valid UTF-8");
+        }
+        return key;
+    }
+}

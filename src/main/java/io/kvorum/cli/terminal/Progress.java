@@ -1,0 +1,156 @@
+package io.kvorum.cli.terminal;
+
+import io.kvorum.cli.transfer.Report;
+import io.kvorum.port.Clock;
+import io.kvorum.runtime.SystemClock;
+import java.util.Locale;
+import java.util.function.LongToDoubleFunction;
+
+/**
+ * Tells a person how a long command gets on: a bar in a terminal, the parts of a file that were not taken, and how far it came when it
+ * ends too early, whoever ended it.
+ */
+public final class Progress implements Report, AutoCloseable {
+    private static final long PAUSE_NANOS = 200_000_000;
+    private static final int CELLS = 20;
+
+    private final Console console;
+    private final boolean watched;
+    private final LongToDoubleFunction part;
+    private final String goOn;
+    private final Clock clock;
+    private final long begun;
+    private final Thread farewell = new Thread(this::stopped);
+
+    private volatile long keys;
+    private long drawn;
+    /** How many columns the bar takes on the screen. */
+    private int width;
+
+    private boolean done;
+    /** Neighbours of which the same is to be said. */
+    private long firstRefused;
+
+    private long lastRefused;
+    private String reason;
+
+    /**
+     * Begins.
+     *
+     * @param part how much is done when so many keys are there, from 0 to 1; NaN when nobody knows
+     * @param goOn what to do when it ends too early, a sentence
+     */
+    public Progress(Console console, LongToDoubleFunction part, String goOn) {
+        this(console, part, goOn, new SystemClock());
+    }
+
+    Progress(Console console, LongToDoubleFunction part, String goOn, Clock clock) {
+        this.console = console;
+        this.watched = console.watched();
+        this.part = part;
+        this.goOn = goOn;
+        this.clock = clock;
+        this.begun = clock.nanoTime();
+        this.drawn = begun;
+        Runtime.getRuntime().addShutdownHook(farewell);
+    }
+
+    @Override
+    public void moved(long arrived) {
+        keys = arrived;
+        long now = clock.nanoTime();
+        if (watched && now - drawn >= PAUSE_NANOS) {
+            drawn = now;
+            String bar = bar(arrived, part.applyAsDouble(arrived), (now - begun) / 1e9);
+            console.overwriteLine(bar + " ".repeat(Math.max(0, width - bar.length())));
+            width = Math.max(width, bar.length());
+        }
+    }
+
+    /** For example {@code [=====>              ] 27%  12,345 keys  8,230/s  0:04 left}. */
+    static String bar(long keys, double part, double seconds) {
+        String moved = String.format(Locale.ROOT, "%,d keys  %,.0f/s", keys, keys / seconds);
+        if (Double.isNaN(part) || part <= 0) {
+            return moved;
+        }
+        double known = Math.min(part, 1);
+        int full = (int) (known * CELLS);
+        String cells = "=".repeat(full) + (full < CELLS ? ">" + " ".repeat(CELLS - full - 1) : "");
+        long left = Math.round(seconds / known - seconds);
+        return String.format(
+                Locale.ROOT, "[%s] %.0f%%  %s  %d:%02d left", cells, known * 100, moved, left / 60, left % 60);
+    }
+
+    @Override
+    public void refused(long line, String why) {
+        if (why.equals(reason) && line == lastRefused + 1) {
+            lastRefused = line;
+            return;
+        }
+        tellRefused();
+        firstRefused = line;
+        lastRefused = line;
+        reason = why;
+    }
+
+    @Override
+    public void waiting(String why) {
+        tell("waiting: " + why);
+    }
+
+    public void warn(String sentence) {
+        tell("warning: " + sentence);
+    }
+
+    private void tell(String sentence) {
+        tellRefused();
+        clear();
+        console.tell(sentence);
+    }
+
+    private void tellRefused() {
+        if (reason != null) {
+            clear();
+            String lines = firstRefused == lastRefused
+                    ? "line " + firstRefused
+                    : "lines " + firstRefused + " to " + lastRefused;
+            console.tell(lines + ": " + reason);
+            reason = null;
+        }
+    }
+
+    private void clear() {
+        if (width > 0) {
+            console.overwriteLine(" ".repeat(width));
+            console.overwriteLine("");
+            width = 0;
+        }
+    }
+
+    /** All went well. */
+    public void done() {
+        done = true;
+    }
+
+    private void stopped() {
+        clear();
+        if (keys > 0) {
+            console.tell(String.format(Locale.ROOT, "stopped after %,d keys. %s", keys, goOn));
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(farewell);
+        } catch (IllegalStateException ending) {
+            // It is running, and says what is to say.
+            return;
+        }
+        tellRefused();
+        clear();
+        if (!done) {
+            stopped();
+        }
+    }
+}

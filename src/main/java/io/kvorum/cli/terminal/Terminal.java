@@ -1,0 +1,64 @@
+package io.kvorum.cli.terminal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Tells whether a person sits behind a stream of the process. */
+public final class Terminal {
+    public static final int IN = 0;
+    static final int OUT = 1;
+    public static final int ERR = 2;
+
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+    private Terminal() {}
+
+    /**
+     * Whether a standard stream is connected to a terminal.
+     *
+     * @param descriptor {@link #IN}, {@link #OUT} or {@link #ERR}
+     */
+    public static boolean isBehind(int descriptor) {
+        try {
+            return isTerminal(Files.readSymbolicLink(DESCRIPTORS.resolve(Integer.toString(descriptor))));
+        } catch (IOException | UnsupportedOperationException e) {
+            return hasConsole();
+        }
+    }
+
+    /** Standard output as commands write to it: a terminal gets no control characters, and all else gets each byte. */
+    public static OutputStream guarded(OutputStream standardOutput) {
+        return isBehind(OUT) ? new TerminalOutput(standardOutput) : standardOutput;
+    }
+
+    /** The same for a file that was named, as {@code /dev/tty} or {@code /dev/stdout} may be. */
+    public static OutputStream guarded(OutputStream out, Path file) {
+        try {
+            return isTerminal(file.toRealPath()) ? new TerminalOutput(out) : out;
+        } catch (IOException namelessPipe) {
+            return out;
+        }
+    }
+
+    private static boolean isTerminal(Path file) {
+        String device = file.toString();
+        return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
+    }
+
+    /** What Java knows, which looks at input and output together. */
+    @SuppressWarnings("SystemConsoleNull") // it still is null in Java 17
+    private static boolean hasConsole() {
+        java.io.Console console = System.console();
+        if (console == null) {
+            return false;
+        }
+        try {
+            // Newer versions have a console without a terminal too.
+            return (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
+    }
+}

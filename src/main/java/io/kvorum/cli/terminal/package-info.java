@@ -1,0 +1,2 @@
+/** The streams of the process, and how tables, numbers, keys and progress are printed to them. */
+package io.kvorum.cli.terminal;

@@ -1,0 +1,150 @@
+package io.kvorum.cli.watch;
+
+import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.Format;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.WatchEvent;
+import io.kvorum.client.WatchOptions;
+import io.kvorum.client.WatchStream;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "watch",
+        description = {
+            "Print the changes of keys, or run a command for each.",
+            "It goes on until it is interrupted, and changes nodes by itself."
+        },
+        exitCodeList = {
+            "0:nobody reads the output any more",
+            "1:refused by the node, at the start or later, or an output error",
+            ExitStatusHelp.USAGE,
+            "4:a member runs a version without watch",
+            "5:no node served the watch at the start; --timeout tries for longer",
+            "127:the command of --exec could not be started",
+            "128+N:signal N ended it, as Ctrl-C does with 130"
+        },
+        footer = {
+            "%nA line is put, delete or expire, a space, and the key as list prints it.",
+            "%nThe command of --exec is a line for /bin/sh. It finds the value on its standard input, and:",
+            "  " + WatchExec.EVENT + "  put, delete, expire, or conflict for several siblings",
+            "  " + WatchExec.KEY + "    the key",
+            "  " + WatchExec.ETAG + "   the ETag of a put",
+            "Commands run one at a time. A slow command may skip states of a key, but never the last."
+                    + " A command that fails is reported and not repeated.",
+            "%nExamples:",
+            "  kvorum watch app/ --values",
+            "  kvorum watch app/ --state -o json | jq -c .",
+            "  kvorum watch --key app/config --state --exec ./reload.sh"
+        })
+public final class WatchCommand extends ClientCommand {
+    /** Events that may wait for the output or the command. The node keeps the others, merged by key. */
+    private static final int WINDOW = 16;
+
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so; * is no wildcard.")
+    private String prefix;
+
+    @Option(
+            names = KeySpelling.OPTION,
+            paramLabel = "ENCODED",
+            description = "Instead of PREFIX: one key, plain or percent-encoded as list prints it.")
+    private String key;
+
+    @Option(names = "--state", description = "Begin with a put for each key that has a value.")
+    private boolean state;
+
+    @Option(names = "--values", description = "Print the values as well.")
+    private boolean values;
+
+    @Option(names = "--since", paramLabel = "ID", description = "Resume after this id of -o json.")
+    private String since;
+
+    @Option(names = "--exec", paramLabel = "COMMAND", description = "Run this for each change instead of printing it.")
+    private String exec;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "text (default): the changes; or json: all events, an object a line.")
+    private Format format = Format.TEXT;
+
+    public WatchCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void execute() {
+        WatchOptions options = options();
+        if (format == Format.JSON) {
+            follow(options.state(state), event -> console().println(WatchLines.json(event)));
+        } else if (exec == null) {
+            followChanges(options, change -> console().println(WatchLines.text(change, values)));
+        } else {
+            try (WatchExec command = new WatchExec(exec, console())) {
+                followChanges(options.values(true), command::run);
+            }
+        }
+    }
+
+    private WatchOptions options() {
+        if (key != null && prefix != null) {
+            throw usage("Give a PREFIX or " + KeySpelling.OPTION + ", not both");
+        }
+        if (exec != null && (exec.isBlank() || format == Format.JSON)) {
+            throw usage("--exec takes a command, as in --exec ./reload.sh, and does not go with -o json");
+        }
+        if (state && since != null) {
+            throw usage("--state begins anew and --since resumes: give only one of them");
+        }
+        WatchOptions keys = key != null
+                ? WatchOptions.ofKey(KeyArgument.decoded(key, this::usage))
+                : WatchOptions.ofPrefix(prefix == null ? "" : prefix);
+        // Each node is tried once, unless the user has said for how long.
+        Duration patience = target().timeout() != null ? target().timeout() : Duration.ofMillis(1);
+        try {
+            return keys.values(values).since(since).timeout(patience);
+        } catch (IllegalArgumentException e) {
+            throw usage("--since takes an id as watch -o json prints it, found \"" + since + "\"");
+        }
+    }
+
+    /** Asks for the state even when it is not to be shown: only who knows all keys can tell which ones a resync lacks. */
+    private void followChanges(WatchOptions options, Consumer<WatchEvent> each) {
+        follow(options.state(true), new WatchChanges(options, state, each, console()));
+    }
+
+    /** Ends only by an exception. The events are handled on this thread, where printing and commands may block. */
+    private void follow(WatchOptions options, Consumer<WatchEvent> each) {
+        ask(target().options(console()), (session, nodes) -> {
+            BlockingQueue<Future<WatchEvent>> events = new LinkedBlockingQueue<>();
+            WatchStream stream = KvClient.http(session.vertx(), nodes).watch(options);
+            stream.pause()
+                    .exceptionHandler(failure -> events.add(Future.failedFuture(failure)))
+                    .handler(event -> events.add(Future.succeededFuture(event)))
+                    .fetch(WINDOW);
+            while (true) {
+                each.accept(session.await(take(events)));
+                stream.fetch(1);
+            }
+        });
+    }
+
+    private static Future<WatchEvent> take(BlockingQueue<Future<WatchEvent>> events) {
+        try {
+            return events.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("The watch was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.kvorum.cli.watch;
+
+import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.process.ChildProcess;
+import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.WatchEvent;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs the command of {@code kvorum watch --exec} for one change after the other. Keys and values never become shell text. */
+final class WatchExec implements AutoCloseable {
+    static final String EVENT = "KVORUM_WATCH_EVENT";
+    static final String KEY = "KVORUM_WATCH_KEY";
+    static final String ETAG = "KVORUM_WATCH_ETAG";
+
+    /** What a shell ends with when it may not run a program. */
+    private static final int NOT_EXECUTABLE = 126;
+
+    private static final long GRACE_SECONDS = 10;
+
+    private final String line;
+    private final Console console;
+    /** A command that outlived this process would take the part of a value that it has got for the whole. */
+    private final Thread atSignal = new Thread(this::stop, "kvorum-watch-stop");
+
+    private Process running;
+    private boolean stopping;
+
+    WatchExec(String line, Console console) {
+        this.line = line;
+        this.console = console;
+        Runtime.getRuntime().addShutdownHook(atSignal);
+    }
+
+    /** Returns when the command has ended. A failure for one key must not keep the others from being applied. */
+    void run(WatchEvent change) {
+        String word = KeySpelling.of(change.key());
+        if (change.key().indexOf('\0') >= 0) {
+            console.tell("Skipped " + word + ": no environment variable can hold its NUL character");
+            return;
+        }
+        KeyEntry entry = change.entry();
+        boolean conflict = entry != null
+                && entry.siblings().stream().filter(one -> !one.tombstone()).count() > 1;
+        String event = conflict ? "conflict" : WatchLines.name(change);
+        String etag = entry == null || entry.etag() == null ? "" : entry.etag();
+        Process command = start(Map.of(EVENT, event, KEY, change.key(), ETAG, etag));
+        if (command == null) {
+            return;
+        }
+        feed(command, entry == null || conflict ? new byte[0] : entry.value().bytes());
+        int status = command.onExit().join().exitValue();
+        if (status == NOT_EXECUTABLE || status == ChildProcess.CANNOT_RUN) {
+            throw new CliException(
+                    ChildProcess.CANNOT_RUN,
+                    "cannot_run",
+                    "The command of --exec ended with status " + status + ": a program is missing or not executable");
+        }
+        if (status != 0 && !isStopping()) {
+            console.tell("The command ended with status " + status + " for: " + event + " " + word);
+        }
+    }
+
+    /** Null once the process is ending. */
+    private synchronized Process start(Map<String, String> variables) {
+        if (stopping) {
+            return null;
+        }
+        running = ChildProcess.startLine(line, variables);
+        return running;
+    }
+
+    private synchronized boolean isStopping() {
+        return stopping;
+    }
+
+    private static void feed(Process command, byte[] value) {
+        try (OutputStream input = command.getOutputStream()) {
+            input.write(value);
+        } catch (IOException notRead) {
+            // A command is free to end without reading the value.
+        }
+    }
+
+    private synchronized void stop() {
+        stopping = true;
+        if (running == null) {
+            return;
+        }
+        List<ProcessHandle> tree = Stream.concat(Stream.of(running.toHandle()), running.descendants())
+                .toList();
+        tree.forEach(ProcessHandle::destroy);
+        CompletableFuture.allOf(tree.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, GRACE_SECONDS, TimeUnit.SECONDS)
+                .join();
+        tree.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(atSignal);
+        } catch (IllegalStateException alreadyEnding) {
+            // The hook is running, or has run.
+        }
+    }
+}

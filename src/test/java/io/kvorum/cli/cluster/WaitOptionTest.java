@@ -1,0 +1,149 @@
+package io.kvorum.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cli.CliTest;
+import io.kvorum.client.FakeHttpNode;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WaitOptionTest extends CliTest {
+    private FakeHttpNode other;
+    private JsonObject members;
+
+    @BeforeEach
+    void startAnotherNode() {
+        other = anotherNode();
+        members = new JsonObject()
+                .put("epoch", 4)
+                .put(
+                        "nodes",
+                        new JsonArray()
+                                .add(new JsonObject().put("id", "node1").put("address", node.endpoint()))
+                                .add(new JsonObject().put("id", "node4").put("address", other.endpoint())));
+        node.route("POST /cluster/join", 200, members);
+        node.route("POST /cluster/leave", 200, members);
+        node.route("GET /cluster/nodes", 200, members);
+        node.route("GET /health", 200, health("node1", 4, false));
+    }
+
+    private static JsonObject health(String id, int epoch, boolean transferring) {
+        return new JsonObject()
+                .put("id", id)
+                .put("ready", true)
+                .put("epoch", epoch)
+                .put("keys", 7)
+                .put("transferring", transferring);
+    }
+
+    @Test
+    void a_join_waits_until_every_member_holds_its_keys_by_the_new_list() {
+        other.routeInTurn(
+                "GET /health",
+                health("node4", 0, false).put("ready", false),
+                health("node4", 3, false),
+                health("node4", 4, true),
+                health("node4", 4, false));
+
+        Outcome joined = run("cluster", "join", "node4", other.endpoint(), "--wait", "-o", "json");
+
+        assertThat(joined.exit()).isZero();
+        assertThat(new JsonObject(joined.out())).isEqualTo(members);
+        assertThat(joined.err().lines())
+                .containsExactly(
+                        "kvorum: waiting: node4 is starting",
+                        "kvorum: waiting: node4 has not heard of the change",
+                        "kvorum: waiting: node4 receives keys (7 there)",
+                        "kvorum: every member holds its keys; the next change is safe");
+    }
+
+    @Test
+    void a_leave_waits_for_a_voter_list_that_changes() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        node.routeInTurn("GET /cluster/status", voting("changing", "It is elected."), voting("ready", null));
+        assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
+                .containsExactly(
+                        "kvorum: waiting: node4 follows with its voter list",
+                        "kvorum: every member holds its keys; node5 may be stopped");
+    }
+
+    @Test
+    void a_node_that_left_is_to_be_kept_while_the_voters_cannot_follow() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        node.route("GET /cluster/status", 200, voting("waiting", "Add a node."));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait");
+
+        assertThat(left.exit()).isZero();
+        assertThat(left.err()).contains("keep all nodes running", "Add a node.").doesNotContain("may be stopped");
+    }
+
+    private static JsonObject voting(String state, String detail) {
+        JsonObject voting = JsonObject.of("state", state, "detail", detail);
+        return JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node4", "voting", voting)));
+    }
+
+    @Test
+    void the_list_that_counts_is_the_newest() {
+        other.stop();
+        node.route(
+                "GET /cluster/nodes",
+                200,
+                new JsonObject()
+                        .put("epoch", 5)
+                        .put(
+                                "nodes",
+                                new JsonArray()
+                                        .add(new JsonObject().put("id", "node1").put("address", node.endpoint()))));
+        node.routeInTurn("GET /health", health("node1", 4, false), health("node1", 5, false));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait");
+
+        assertThat(left.exit()).isZero();
+        assertThat(left.err().lines())
+                .containsExactly(
+                        "kvorum: waiting: node1 has not heard of the change",
+                        "kvorum: every member holds its keys; node5 may be stopped");
+    }
+
+    /** As those of a cluster in containers are: the servers that the command was given say who they are. */
+    @Test
+    void a_member_whose_address_leads_nowhere_from_here_is_asked_at_a_server() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        members.getJsonArray("nodes").getJsonObject(1).put("address", "localhost:1");
+        node.route("POST /cluster/join", 200, members);
+        node.route("GET /cluster/nodes", 200, members);
+
+        Outcome joined = run(
+                "cluster",
+                "join",
+                "node4",
+                "node4.invalid:8080",
+                "--wait",
+                "--server",
+                node.endpoint() + "," + other.endpoint());
+
+        assertThat(joined.exit()).isZero();
+    }
+
+    @Test
+    void who_waits_too_long_hears_who_is_behind_and_exits_5() {
+        other.stop();
+
+        Outcome joined = run("cluster", "join", "node4", other.endpoint(), "--wait-seconds", "0m1s");
+
+        assertThat(joined.exit()).isEqualTo(5);
+        assertThat(joined.out()).contains("node4");
+        assertThat(joined.err().lines().toList()).first().isEqualTo("kvorum: waiting: node4 does not answer");
+        assertThat(joined.err())
+                .endsWith("after 1 s it is not safe yet to go on: node4 does not answer (still_waiting)\n");
+    }
+
+    @Test
+    void a_wait_of_no_time_is_refused_before_anything_changes() {
+        run("cluster", "leave", "node4", "--wait-seconds", "0").failed(2, "usage");
+        assertThat(node.requests()).isEmpty();
+    }
+}

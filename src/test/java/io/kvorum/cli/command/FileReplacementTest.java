@@ -1,0 +1,43 @@
+package io.kvorum.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisabledOnOs(OS.WINDOWS)
+class FileReplacementTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void an_unfinished_file_is_private_whatever_was_left_under_its_name() throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), "old");
+        Path part = Files.writeString(directory.resolve("backup.part"), "left behind");
+        Files.setPosixFilePermissions(part, PosixFilePermissions.fromString("rw-rw-rw-"));
+        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
+            replacement.stream().write('x');
+            assertThat(part).hasContent("x");
+            assertThat(Files.getPosixFilePermissions(part)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+        assertThat(part).doesNotExist();
+        assertThat(file).hasContent("old");
+    }
+
+    @Test
+    void a_link_stays_and_the_file_behind_it_is_replaced() throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), "old");
+        Path link = Files.createSymbolicLink(directory.resolve("link"), file);
+        try (FileReplacement replacement = FileReplacement.unlocked(link)) {
+            replacement.commit("new");
+        }
+        assertThat(link).isSymbolicLink();
+        assertThat(file).hasContent("new");
+    }
+}

@@ -1,0 +1,32 @@
+package io.kvorum.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.failure.FailureCode.Exit;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class NodeLauncherTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int check(String port) {
+        return new NodeLauncher(new PrintWriter(out), new PrintWriter(err))
+                .run(new ServerArgs(
+                        Optional.empty(), new TreeMap<>(Map.of("http.port", port)), false, true, false, Map.of()));
+    }
+
+    @Test
+    void a_process_that_nobody_could_ask_is_not_started() {
+        assertThat(check("-1")).isEqualTo(Exit.USAGE);
+        assertThat(err.toString())
+                .contains("http.port: found -1, expected 0..65535: only a node inside an application")
+                .contains("nothing was started");
+        assertThat(check("0")).isEqualTo(Exit.OK);
+        assertThat(out.toString()).contains("The configuration is valid");
+    }
+}
