@@ -4,6 +4,8 @@ import io.kvorum.access.Caller;
 import io.kvorum.config.RequestLog;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.PercentEncoding;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,6 +3,8 @@ package io.kvorum.http;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.auth.Need;
+import io.kvorum.http.exchange.ApiHandler;
+import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.server.Audience;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

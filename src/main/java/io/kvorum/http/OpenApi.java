@@ -2,6 +2,8 @@ package io.kvorum.http;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.gateway.auth.Need;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.server.Audience;
 import io.kvorum.request.Operation;
 import io.vertx.core.Future;

@@ -8,8 +8,8 @@ import java.util.Locale;
  * @param path from the first slash on; for other forms of a target whatever was sent
  * @param query what follows the first question mark, null when there is none
  */
-record RequestTarget(String path, String query) {
-    static RequestTarget of(String uri) {
+public record RequestTarget(String path, String query) {
+    public static RequestTarget of(String uri) {
         String target = uri.isEmpty() || uri.charAt(0) == '/' ? uri : withoutAuthority(uri);
         int question = target.indexOf('?');
         return question < 0

@@ -8,7 +8,7 @@ import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.HttpApi;
-import io.kvorum.http.TakenCalls;
+import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.TlsPort;
 import io.kvorum.port.Clock;

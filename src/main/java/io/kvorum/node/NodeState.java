@@ -1,6 +1,6 @@
 package io.kvorum.node;
 
-import io.kvorum.http.HealthSource;
+import io.kvorum.http.health.HealthSource;
 import io.kvorum.port.Clock;
 import java.util.concurrent.TimeUnit;
 

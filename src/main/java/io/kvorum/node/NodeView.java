@@ -3,7 +3,7 @@ package io.kvorum.node;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
-import io.kvorum.http.ServingCheck;
+import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
 

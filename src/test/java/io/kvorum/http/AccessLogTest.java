@@ -3,6 +3,7 @@ package io.kvorum.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.http.health.HealthSource;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.health.HealthSource;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.RawHttp;

@@ -20,6 +20,9 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.Admission;
 import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.http.health.HealthSource;
+import io.kvorum.http.health.ServingCheck;
+import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
@@ -57,22 +60,22 @@ import java.util.stream.Stream;
 /** The API on a real port, with a coordinator and a storage that answer what the test says. */
 public final class ApiFixture extends VerticleBase implements AutoCloseable {
     static final String NODE = "node1";
-    static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
+    public static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
 
     public final Queue<Object> asked = new ConcurrentLinkedQueue<>();
     public final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    volatile Function<Object, Future<?>> coordinator =
+    public volatile Function<Object, Future<?>> coordinator =
             message -> Future.failedFuture(new IllegalStateException("The test gave the coordinator no answer"));
-    volatile Function<Object, Future<?>> storage =
+    public volatile Function<Object, Future<?>> storage =
             message -> Future.failedFuture(new IllegalStateException("The test gave the storage no answer"));
-    volatile HealthSource.Status status = HealthSource.Status.UP;
+    public volatile HealthSource.Status status = HealthSource.Status.UP;
     /** Null as of a node that does not know them yet. */
-    volatile Lives lives;
+    public volatile Lives lives;
 
-    volatile Topology topology =
+    public volatile Topology topology =
             Topology.initial(List.of(new Member(NODE, "localhost:8080"), new Member("node2", "localhost:8081")));
 
-    volatile Levels levels = ForgottenLevels.first(NODE);
+    public volatile Levels levels = ForgottenLevels.first(NODE);
 
     /** What all bodies may take together. */
     static final long BODY_BYTES = 64L << 20;
@@ -82,9 +85,9 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     private final boolean answering;
     private HttpServer server;
     private ServerLoad load;
-    Admission admission;
+    public Admission admission;
     private final TakenCalls taken = new TakenCalls();
-    final FileWatch files = new FileWatch();
+    public final FileWatch files = new FileWatch();
     private final ReadGate readGate = new ReadGate(NODE);
     private final ServingCheck serving = new ServingCheck(NODE, readGate, () -> topology);
     private AccessControl access;
@@ -194,7 +197,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     }
 
     /** Stops the server as a node does, with more patience than any test has. */
-    Future<Void> shutDown() {
+    public Future<Void> shutDown() {
         Promise<Void> stopped = Promise.promise();
         context.runOnContext(
                 now -> api.endFollowers().compose(ended -> shutDownServer()).onComplete(stopped));
@@ -202,11 +205,11 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     }
 
     /** Only the server's part of {@link #shutDown}. */
-    Future<Void> shutDownServer() {
+    public Future<Void> shutDownServer() {
         return server.shutdown(1, TimeUnit.HOURS);
     }
 
-    int port() {
+    public int port() {
         return server.actualPort();
     }
 
@@ -214,11 +217,11 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return new RawHttp(port());
     }
 
-    RawHttp.Answer send(String method, String target, String... headers) {
+    public RawHttp.Answer send(String method, String target, String... headers) {
         return RawHttp.send(port(), method, target, null, headers);
     }
 
-    RawHttp.Answer sendBody(String method, String target, String body, String... headers) {
+    public RawHttp.Answer sendBody(String method, String target, String body, String... headers) {
         return RawHttp.send(port(), method, target, body.getBytes(UTF_8), headers);
     }
 
@@ -227,7 +230,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     }
 
     /** What the last request made the coordinator or the storage be asked. */
-    <T> T lastAsked(Class<T> type) {
+    public <T> T lastAsked(Class<T> type) {
         Object last = null;
         for (Object message : asked) {
             last = message;
@@ -235,15 +238,15 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return type.cast(last);
     }
 
-    static Evidence evidence() {
+    public static Evidence evidence() {
         return new Evidence(3, 2, 2, List.of("node1", "node2"), true);
     }
 
-    static Sibling sibling(String actor, long counter, Value value) {
+    public static Sibling sibling(String actor, long counter, Value value) {
         return new Sibling(new Dot(actor, counter), TIME, value);
     }
 
-    static Versioned state(Sibling... siblings) {
+    public static Versioned state(Sibling... siblings) {
         VectorClock context = VectorClock.empty();
         for (Sibling sibling : siblings) {
             context = context.join(VectorClock.of(sibling.dot()));
@@ -251,19 +254,19 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return Versioned.of(context, List.of(siblings));
     }
 
-    static Versioned text(String text) {
+    public static Versioned text(String text) {
         return state(sibling("node1@00", 1, Value.text(text)));
     }
 
-    static ReadAnswer read(String key, Versioned versioned) {
+    public static ReadAnswer read(String key, Versioned versioned) {
         return new ReadAnswer(key, versioned, evidence());
     }
 
-    static WriteAnswer written(String key, Versioned versioned) {
+    public static WriteAnswer written(String key, Versioned versioned) {
         return new WriteAnswer(key, versioned, TIME, evidence());
     }
 
-    ClusterView view() {
+    public ClusterView view() {
         List<MemberView> members = topology.members().stream()
                 .map(member -> new MemberView(
                         member,
@@ -276,7 +279,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     }
 
     /** Answers {@link GetCluster}, and every other question with the function. */
-    void coordinateWith(Function<Object, Future<?>> others) {
+    public void coordinateWith(Function<Object, Future<?>> others) {
         coordinator = message -> message instanceof GetCluster ? Future.succeededFuture(view()) : others.apply(message);
     }
 

@@ -1,5 +1,10 @@
 package io.kvorum.http;
 
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.QueryParameters;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.http.keys.WriteBody;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestRules;

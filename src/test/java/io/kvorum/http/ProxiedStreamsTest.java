@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.bus.CoordinatorMessages.ListKeys;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ReadRequest;

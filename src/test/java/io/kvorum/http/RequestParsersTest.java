@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.QueryParameters;
 import io.kvorum.request.RequestFields;
 import io.kvorum.testing.Seeds;
 import java.util.List;

@@ -106,7 +106,7 @@ final class MoveMutants {
             Mutant.of(
                             "answer-tells-an-old-member-list",
                             "A replica's answer to a write tells the member list of when the call arrived.")
-                    .in("http/InternalRoutes.java", "gate.tellTopology(exchange);", "")
+                    .in("http/internal/InternalRoutes.java", "gate.tellTopology(exchange);", "")
                     .caughtByTest(
                             REQUESTS + "write_that_a_replica_stores_just_after_the_move_needs_the_next_replicas",
                             "a replica must learn of the move while a write waits for its disk"),
@@ -143,7 +143,7 @@ final class MoveMutants {
                             "source-is-not-told-of-the-move",
                             "The keys of a source count although it has not heard of the move.")
                     .in(
-                            "http/TransferRoutes.java",
+                            "http/internal/TransferRoutes.java",
                             "gate.caughtUp(exchange, deadline)",
                             "gate.heard(exchange, deadline)")
                     .in("peer/Peers.java", "response -> tellsOf(asOf, response)", "response -> true")

@@ -181,7 +181,10 @@ final class QuorumMutants {
                     .in("version/Needed.java", "return replaced > until\n", "return replaced < 0\n")
                     .caughtByTest("version.NeededTest", NOTHING_ENDS),
             Mutant.of("doubled-call-done-twice", "A forwarded write that arrives twice is written twice.")
-                    .in("http/TakenCalls.java", "if (!taken.add(id)) {", "if (!taken.add(id) && id.isEmpty()) {")
+                    .in(
+                            "http/internal/TakenCalls.java",
+                            "if (!taken.add(id)) {",
+                            "if (!taken.add(id) && id.isEmpty()) {")
                     .caughtBySeed(76, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("moved-replicas-skipped", "A write is acknowledged by replicas that are none any more.")
                     .in(WRITE_PATH, "!inForce.hasMoved(request.key(), asOf)", "request != null")

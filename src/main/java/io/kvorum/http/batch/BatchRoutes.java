@@ -1,0 +1,181 @@
+package io.kvorum.http.batch;
+
+import io.kvorum.config.LimitsConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.JsonBodies;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.keys.KeyOptions;
+import io.kvorum.http.watch.WatchRoutes;
+import io.kvorum.json.ArrayItems;
+import io.kvorum.json.LineItems;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpHeaders;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Many reads and writes in one request: {@code POST /kv}. */
+public final class BatchRoutes {
+    private static final String WHAT = "The body";
+
+    /** From a client that cannot know whether a proxy is on the way, and reads no answer before it has sent all. */
+    private static final String BUFFER = "X-Kvorum-Buffer";
+
+    /** With the value {@code any}, from a client whose items are unrelated calls. */
+    private static final String ORDER = "X-Kvorum-Order";
+
+    /** So much is checked in one turn of the loop. */
+    private static final int CHECKED_BYTES = 256 * 1024;
+
+    private final Gateway gateway;
+    private final Scheduler scheduler;
+    private final int maxBody;
+    private final int maxLine;
+
+    public BatchRoutes(Gateway gateway, LimitsConfig limits, Scheduler scheduler) {
+        this.gateway = gateway;
+        this.scheduler = scheduler;
+        this.maxBody = limits.batchBytes();
+        this.maxLine = limits.valueJsonBytes();
+    }
+
+    public Future<Answer> post(Exchange exchange) {
+        requireNoCondition(exchange);
+        Function<Operation, RequestOptions> others = inQuery(exchange);
+        String header = exchange.header(HttpHeaders.CONTENT_TYPE);
+        MediaType type = MediaType.parse(header).requireUtf8();
+        Accept accept = Accept.of(exchange);
+        exchange.requireBody();
+        if (type.name().equals(MediaType.NDJSON_NAME)) {
+            BatchAnswer answer = answer(exchange, others, accept, MediaType.NDJSON_NAME);
+            return isReadFirst(exchange)
+                    ? exchange.body(maxBody)
+                            .compose(body -> answer.run(new GivenItems(lines(JsonBodies.withoutMark(body)))))
+                    : answer.run(new BatchLines(exchange.lines(maxLine, answer::advance)));
+        }
+        boolean unsaid = header == null || type.name().equals(MediaType.FORM_NAME);
+        if (!unsaid && !type.isJson()) {
+            throw JsonBodies.unsupported(exchange, MediaType.JSON_NAME + " or " + MediaType.NDJSON_NAME, type);
+        }
+        return exchange.body(maxBody).compose(sent -> {
+            byte[] body = JsonBodies.withoutMark(sent);
+            String form = unsaid ? looked(body) : MediaType.JSON_NAME;
+            BatchAnswer answer = answer(exchange, others, accept, form);
+            return form.equals(MediaType.NDJSON_NAME)
+                    ? answer.run(new GivenItems(lines(body)))
+                    : checked(new ArrayItems(WHAT, body))
+                            .compose(items -> answer.run(new GivenItems(() -> array(items))));
+        });
+    }
+
+    /** Whether all lines are read before the first is answered. nginx sends no more of a body once the answer has begun. */
+    private boolean isReadFirst(Exchange exchange) {
+        String length = exchange.header(HttpHeaders.CONTENT_LENGTH);
+        return length != null
+                && (exchange.isProxied() || "true".equals(exchange.header(BUFFER)))
+                && Long.parseLong(length.strip()) <= maxBody;
+    }
+
+    /** If the header were ignored, the items would replace what the client meant to protect. */
+    private static void requireNoCondition(Exchange exchange) {
+        for (RequestField<?> condition : RequestFields.CONDITIONS) {
+            if (exchange.header(condition.header()) != null) {
+                throw new KvorumException(
+                        FailureCode.INVALID_REQUEST,
+                        "A batch has no condition as a whole, found the header " + condition.header()
+                                + "; give each item its own \"" + condition.name() + "\"");
+            }
+        }
+    }
+
+    /** @param form the media type of the items, which their answers have too */
+    private BatchAnswer answer(
+            Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, String form) {
+        accept.require(form);
+        BatchAnswer answer = new BatchAnswer(
+                transport -> gateway.batch(exchange::reauthenticated, others, exchange.requestId(), transport), form);
+        // Results with numbers promise the client that none waits for a slower one.
+        if ("any".equals(exchange.header(ORDER)) && exchange.streamsAnswers()) {
+            answer.answerInAnyOrder(scheduler);
+            exchange.putHeader(WatchRoutes.BUFFERING, "no");
+        }
+        exchange.whenGone(answer::stop);
+        return answer;
+    }
+
+    /** What holds for all items that do not say otherwise. */
+    private static Function<Operation, RequestOptions> inQuery(Exchange exchange) {
+        return Operation.table(
+                Operation::isOfKey, operation -> KeyOptions.of(operation).inQuery(exchange, null))::get;
+    }
+
+    /** What the body is when nobody says it, or {@code curl -d} calls it a form. */
+    private static String looked(byte[] body) {
+        int at = 0;
+        while (at < body.length && Character.isWhitespace(body[at])) {
+            at++;
+        }
+        return at < body.length && body[at] == '{' ? MediaType.NDJSON_NAME : MediaType.JSON_NAME;
+    }
+
+    private Future<ArrayItems> checked(ArrayItems items) {
+        if (items.check(CHECKED_BYTES)) {
+            return Future.succeededFuture(items);
+        }
+        Promise<Void> later = Promise.promise();
+        scheduler.soon(later::complete);
+        return later.future().compose(now -> checked(items));
+    }
+
+    private static BatchItem array(ArrayItems items) {
+        byte[] item = items.take();
+        return item == null ? null : BatchItem.of(item);
+    }
+
+    private Supplier<BatchItem> lines(byte[] body) {
+        LineItems lines = new LineItems(maxLine);
+        lines.add(body);
+        lines.end();
+        return () -> {
+            try {
+                byte[] line = lines.next();
+                return line == null ? null : BatchItem.ofLine(line, lines.number());
+            } catch (KvorumException tooLong) {
+                return BatchItem.refused(tooLong, lines.number());
+            }
+        };
+    }
+
+    /** Items of a body that is there. */
+    private static final class GivenItems implements BatchSource {
+        private final Supplier<BatchItem> items;
+        private boolean over;
+
+        GivenItems(Supplier<BatchItem> items) {
+            this.items = items;
+        }
+
+        @Override
+        public BatchItem next() {
+            BatchItem item = over ? null : items.get();
+            over = item == null;
+            return item;
+        }
+
+        @Override
+        public boolean isOver() {
+            return over;
+        }
+    }
+}

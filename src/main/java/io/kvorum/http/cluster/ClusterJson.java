@@ -1,0 +1,115 @@
+package io.kvorum.http.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.CoordinatorMessages.MemberView;
+import io.kvorum.cluster.MemberEntry;
+import io.kvorum.cluster.Topology;
+import io.kvorum.json.JsonBytes;
+import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Token;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The cluster as JSON. */
+public final class ClusterJson {
+    private ClusterJson() {}
+
+    /**
+     * {@code {"cluster","epoch","nodes":[{"id","address","self","reachable","lastContact","zone"}],"joining":[…]}}; the zone where one is
+     * known, and the joining nodes while there are any.
+     */
+    public static byte[] nodes(ClusterView view) {
+        return JsonBytes.line(json -> {
+            json.writeStringField("cluster", view.cluster());
+            json.writeNumberField("epoch", view.topology().epoch());
+            writeNodes(json, "nodes", view.members(), view.topology());
+            if (!view.joining().isEmpty()) {
+                writeNodes(json, "joining", view.joining(), view.topology());
+            }
+        });
+    }
+
+    static void writeNodes(JsonGenerator json, String name, List<MemberView> nodes, Topology topology)
+            throws IOException {
+        json.writeArrayFieldStart(name);
+        for (MemberView node : nodes) {
+            json.writeStartObject();
+            writeMember(json, node);
+            json.writeStringField(
+                    "lastContact",
+                    node.lastContact() == null ? null : node.lastContact().toString());
+            String zone = topology.attributesOf(node.member().id()).get(MemberEntry.ZONE);
+            if (zone != null) {
+                json.writeStringField("zone", zone);
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** {@code {"epoch","vnodes","shares":{id:share},"tokens":[{"token","node"}]}}. */
+    public static byte[] ring(ClusterView view) {
+        return JsonBytes.line(json -> {
+            json.writeNumberField("epoch", view.ring().epoch());
+            json.writeNumberField("vnodes", view.ring().placement().vnodes());
+            json.writeObjectFieldStart("shares");
+            for (Map.Entry<String, Double> share : view.ring().shares().entrySet()) {
+                json.writeNumberField(share.getKey(), share.getValue());
+            }
+            json.writeEndObject();
+            json.writeArrayFieldStart("tokens");
+            for (Token token : view.ring().tokens()) {
+                json.writeStartObject();
+                json.writeNumberField("token", token.position());
+                json.writeStringField("node", token.node());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    /** {@code {"ranges","first"}}: the keys of which this node is a replica, and the first one. A node that is no member has none. */
+    public static byte[] ranges(ClusterView view) {
+        Optional<String> self = view.members().stream()
+                .filter(MemberView::self)
+                .map(own -> own.member().id())
+                .findAny();
+        KeyRanges held = self.map(view.ring()::rangesOf).orElse(KeyRanges.NONE);
+        KeyRanges first = self.map(view.ring()::firstRangesOf).orElse(KeyRanges.NONE);
+        return JsonBytes.line(json -> {
+            json.writeStringField("ranges", held.toString());
+            json.writeStringField("first", first.toString());
+        });
+    }
+
+    /** {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}}, most preferred first. */
+    static byte[] owners(ClusterView view, String key) {
+        return JsonBytes.line(json -> {
+            json.writeStringField("key", key);
+            json.writeNumberField("hash", KeyHash.hash(key));
+            json.writeNumberField("n", view.n());
+            json.writeArrayFieldStart("owners");
+            for (String owner : view.ring().preferenceList(key, view.n()).nodes()) {
+                for (MemberView member : view.members()) {
+                    if (member.member().id().equals(owner)) {
+                        json.writeStartObject();
+                        writeMember(json, member);
+                        json.writeEndObject();
+                    }
+                }
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static void writeMember(JsonGenerator json, MemberView member) throws IOException {
+        json.writeStringField("id", member.member().id());
+        json.writeStringField("address", member.member().address());
+        json.writeBooleanField("self", member.self());
+        json.writeBooleanField("reachable", member.reachable());
+    }
+}

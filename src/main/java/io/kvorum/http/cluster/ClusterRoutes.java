@@ -1,0 +1,191 @@
+package io.kvorum.http.cluster;
+
+import io.kvorum.access.Audit;
+import io.kvorum.access.Caller;
+import io.kvorum.access.Rights;
+import io.kvorum.bus.CoordinatorMessages.CancelMove;
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.CoordinatorMessages.Confirm;
+import io.kvorum.bus.CoordinatorMessages.GetCluster;
+import io.kvorum.bus.CoordinatorMessages.Join;
+import io.kvorum.bus.CoordinatorMessages.Leave;
+import io.kvorum.bus.CoordinatorMessages.SetLayout;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Member;
+import io.kvorum.config.Address;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.ApiHandler;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.JsonBodies;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.http.internal.PeerGate;
+import io.kvorum.json.JsonShape;
+import io.kvorum.json.JsonShape.Kind;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.replication.moves.MovePlan;
+import io.kvorum.request.RequestRules;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The members of the cluster and who holds what: {@code /cluster/…}. */
+public final class ClusterRoutes {
+    private static final JsonShape JOIN = new JsonShape(
+            "The body",
+            "{\"id\": \"node4\", \"address\": \"host:port\"}",
+            Map.of("id", Kind.TEXT, "address", Kind.TEXT));
+
+    private static final JsonShape LEAVE = new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT));
+
+    private static final JsonShape EMPTY = new JsonShape("The body", "{}", Map.of());
+
+    private final NodeBus bus;
+    private final RequestRules rules;
+    private final PeerGate gate;
+    private final long timeoutMillis;
+
+    /** @param timeoutMillis the longest that a change, which tells every member, may take */
+    public ClusterRoutes(NodeBus bus, RequestRules rules, PeerGate gate, long timeoutMillis) {
+        this.bus = bus;
+        this.rules = rules;
+        this.gate = gate;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Shows operators what the coordinator answers to a question. */
+    public <A> ApiHandler show(Question<A> question, Function<A, byte[]> writer) {
+        return exchange -> show(exchange, question, writer);
+    }
+
+    public Future<Answer> owners(Exchange exchange) {
+        String key = RequestKeys.decode(exchange.rawKey(), rules);
+        return show(exchange, new GetCluster(), view -> ClusterJson.owners(view, key));
+    }
+
+    private <A> Future<Answer> show(Exchange exchange, Question<A> question, Function<A, byte[]> writer) {
+        check(exchange);
+        return ask(question).map(writer).map(Answer::json);
+    }
+
+    public Future<Answer> join(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        gate.requireLevelOfNewcomer(exchange);
+        return JsonBodies.read(exchange, JOIN)
+                .map(fields -> member(fields.text("id"), fields.text("address")))
+                .compose(member -> join(exchange, member));
+    }
+
+    private Future<Answer> join(Exchange exchange, Member member) {
+        Caller caller = exchange.caller();
+        if (caller.kind() == Caller.Kind.NODE && !caller.name().equals(member.id())) {
+            throw caller.lacks(Rights.ADMIN, ": a node may ask only for itself to be taken in");
+        }
+        return change(
+                exchange,
+                "join",
+                member,
+                new Join(member, Applicant.parse(exchange.header(InternalHeaders.APPLICANT))));
+    }
+
+    public Future<Answer> leave(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        return JsonBodies.read(exchange, LEAVE)
+                .map(fields -> id(fields.text("id")))
+                .compose(id -> change(exchange, "leave", id, new Leave(id)));
+    }
+
+    public Future<Answer> confirm(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        return JsonBodies.readOptional(exchange, EMPTY)
+                .compose(nothing -> change(exchange, "confirm", null, new Confirm()));
+    }
+
+    public Future<Answer> setLayout(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        return JsonBodies.read(exchange, LayoutBody.SHAPE)
+                .map(LayoutBody::read)
+                .compose(set -> setLayout(exchange, set));
+    }
+
+    private Future<Answer> setLayout(Exchange exchange, SetLayout set) {
+        Future<MovePlan> planned = set.dryRun()
+                ? ask(set)
+                : audited(exchange, "layout", "change", LayoutBody.described(set.request()), set);
+        return planned.compose(
+                plan -> ask(new GetCluster()).map(view -> Answer.json(LayoutJson.plan(plan, set.dryRun(), view))));
+    }
+
+    public Future<Answer> cancelMove(Exchange exchange) {
+        check(exchange);
+        gate.requireNoStranger(exchange);
+        return JsonBodies.readOptional(exchange, EMPTY)
+                .compose(nothing -> audited(exchange, "layout", "change", "cancel", new CancelMove()))
+                .map(view -> Answer.json(LayoutJson.layout(view)));
+    }
+
+    private Future<Answer> change(Exchange exchange, String event, Object member, Question<ClusterView> question) {
+        return audited(exchange, event, "member", member, question).map(view -> Answer.json(ClusterJson.nodes(view)));
+    }
+
+    /** Failures are on the audit trail too: after a timeout the change may have been made. */
+    private <A> Future<A> audited(Exchange exchange, String event, String name, Object subject, Question<A> question) {
+        return ask(question)
+                .andThen(done -> Audit.event(
+                        event,
+                        "from",
+                        exchange.remote(),
+                        "by",
+                        exchange.caller(),
+                        name,
+                        subject,
+                        "outcome",
+                        done.succeeded() ? "done" : done.cause().getMessage(),
+                        "id",
+                        exchange.requestId()));
+    }
+
+    private static void check(Exchange exchange) {
+        exchange.requireNoParameters();
+        Accept.of(exchange).require(MediaType.JSON_NAME);
+    }
+
+    private <A> Future<A> ask(Question<A> question) {
+        return bus.ask(question, timeoutMillis);
+    }
+
+    private static Member member(String id, String address) {
+        try {
+            Member member = new Member(id, address);
+            if (Address.isWildcard(member.host())) {
+                throw new IllegalArgumentException(
+                        "An address is where the other members call the node, and nobody can call " + member.host());
+            }
+            return member;
+        } catch (IllegalArgumentException e) {
+            throw invalid(e);
+        }
+    }
+
+    static String id(String id) {
+        try {
+            Member.requireId(id);
+            return id;
+        } catch (IllegalArgumentException e) {
+            throw invalid(e);
+        }
+    }
+
+    private static KvorumException invalid(IllegalArgumentException e) {
+        return new KvorumException(FailureCode.INVALID_REQUEST, e.getMessage());
+    }
+}

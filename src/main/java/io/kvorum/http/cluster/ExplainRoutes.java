@@ -1,0 +1,28 @@
+package io.kvorum.http.cluster;
+
+import io.kvorum.gateway.Gateway;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.request.RequestRules;
+import io.vertx.core.Future;
+
+/** {@code /cluster/explain/:key}. It shows values, so unlike the other routes of the cluster it goes through the gateway. */
+public final class ExplainRoutes {
+    private final Gateway gateway;
+    private final RequestRules rules;
+
+    public ExplainRoutes(Gateway gateway, RequestRules rules) {
+        this.gateway = gateway;
+        this.rules = rules;
+    }
+
+    public Future<Answer> get(Exchange exchange) {
+        String key = RequestKeys.decode(exchange.rawKey(), rules);
+        exchange.requireNoParameters();
+        Accept.of(exchange).require(MediaType.JSON_NAME);
+        return gateway.explain(exchange.caller(), key).map(ExplainJson::write).map(Answer::json);
+    }
+}

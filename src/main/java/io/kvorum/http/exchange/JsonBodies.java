@@ -1,0 +1,94 @@
+package io.kvorum.http.exchange;
+
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.json.JsonFields;
+import io.kvorum.json.JsonShape;
+import io.kvorum.protocol.PeerCall;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import java.util.Arrays;
+
+/** Bodies of requests that take nothing but JSON. */
+public final class JsonBodies {
+    private static final int MAX_BYTES = 64 * 1024;
+
+    private JsonBodies() {}
+
+    /** Reads a body of this shape; to be called by the handler at once. */
+    public static Future<JsonFields> read(Exchange exchange, JsonShape shape) {
+        requireJson(exchange);
+        exchange.requireBody();
+        return exchange.body(MAX_BYTES).map(body -> shape.read(withoutMark(body)));
+    }
+
+    /** As {@link #read(Exchange, JsonShape)} where a request may have no body, or an empty one: then it yields null. */
+    public static Future<JsonFields> readOptional(Exchange exchange, JsonShape shape) {
+        return exchange.declaresBody()
+                ? exchange.body(MAX_BYTES).map(body -> body.length == 0 ? null : shape.read(withoutMark(body)))
+                : Future.succeededFuture();
+    }
+
+    /** Reads the body of another node's call, as its row says; to be called by the handler at once. */
+    public static Future<byte[]> read(
+            Exchange exchange, PeerCall.Route route, KvorumConfig config, long deadlineNanos) {
+        if (route.type().equals(PeerCall.Route.LINES)) {
+            requireLines(exchange);
+        } else {
+            requireJson(exchange);
+        }
+        exchange.requireBody();
+        return exchange.body(route.maxBytes().applyAsInt(config), deadlineNanos);
+    }
+
+    private static void requireLines(Exchange exchange) {
+        MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
+        if (!type.name().equals(MediaType.NDJSON_NAME)) {
+            throw unsupported(exchange, MediaType.NDJSON_NAME, type);
+        }
+        type.requireUtf8();
+    }
+
+    public static KvorumException unsupported(Exchange exchange, String expected, MediaType found) {
+        return new KvorumException(
+                FailureCode.UNSUPPORTED_MEDIA_TYPE,
+                exchange.method() + " " + exchange.pattern() + " takes " + expected + ", found " + found.name());
+    }
+
+    /**
+     * Checks the request's {@code Content-Type}.
+     *
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE when the body is said to be anything but JSON in UTF-8
+     */
+    public static void requireJson(Exchange exchange) {
+        MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
+        if (!type.isJson()) {
+            throw new KvorumException(
+                    FailureCode.UNSUPPORTED_MEDIA_TYPE,
+                    exchange.method() + " " + exchange.pattern() + " takes JSON, found " + type.name()
+                            + "; send it with Content-Type: application/json");
+        }
+        type.requireUtf8();
+    }
+
+    /**
+     * The body without the mark that programs on Windows begin a text with, and that JSON must not have (RFC 8259, section
+     * 8.1).
+     *
+     * @throws KvorumException INVALID_REQUEST when the mark is that of UTF-16
+     */
+    public static byte[] withoutMark(byte[] body) {
+        if (body.length < 2 || body[0] >= 0) {
+            return body;
+        }
+        int first = (Byte.toUnsignedInt(body[0]) << 8) | Byte.toUnsignedInt(body[1]);
+        if (first == 0xfeff || first == 0xfffe) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "The body begins with the byte order mark of UTF-16, and JSON is sent in UTF-8; save it as UTF-8");
+        }
+        boolean marked = first == 0xefbb && body.length > 2 && (body[2] & 0xff) == 0xbf;
+        return marked ? Arrays.copyOfRange(body, 3, body.length) : body;
+    }
+}

@@ -1,0 +1,109 @@
+package io.kvorum.http.exchange;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.json.JsonShape.Kind;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestField.Place;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The parameters after the question mark: each known, each given once. A misspelt one must not be ignored silently. */
+public final class QueryParameters {
+    private static final QueryParameters NONE = new QueryParameters(Map.of());
+
+    /** What the parameters say; null where one stands without an equals sign. */
+    private final Map<String, String> values;
+
+    private QueryParameters(Map<String, String> values) {
+        this.values = values;
+    }
+
+    /**
+     * Parses a query string.
+     *
+     * @param query raw, null when there is none
+     * @param accepted the names that the route knows
+     * @throws KvorumException INVALID_REQUEST when another is given, or one twice, or the encoding is malformed
+     */
+    public static QueryParameters parse(String query, List<String> accepted) {
+        if (query == null || query.isEmpty()) {
+            return NONE;
+        }
+        Map<String, String> values = new HashMap<>();
+        int from = 0;
+        while (from <= query.length()) {
+            int end = query.indexOf('&', from) < 0 ? query.length() : query.indexOf('&', from);
+            int equals = query.indexOf('=', from);
+            boolean hasValue = equals >= 0 && equals < end;
+            String name = decode(query.substring(from, hasValue ? equals : end));
+            if (!accepted.contains(name)) {
+                throw invalid("The query parameter \"" + name + "\" is not known here; accepted are "
+                        + (accepted.isEmpty() ? "none" : String.join(", ", accepted)));
+            }
+            if (values.containsKey(name)) {
+                throw invalid("The query parameter \"" + name + "\" is given more than once");
+            }
+            values.put(name, hasValue ? decode(query.substring(equals + 1, end)) : null);
+            from = end + 1;
+        }
+        return new QueryParameters(values);
+    }
+
+    /**
+     * Whether a query sets this flag, whatever else it holds.
+     *
+     * @param query raw, null when there is none
+     */
+    public static boolean hasFlag(String query, RequestField<Boolean> flag) {
+        if (query == null || (!query.contains(flag.name()) && query.indexOf('%') < 0)) {
+            return false;
+        }
+        return Stream.of(query.split("&", -1)).anyMatch(parameter -> sets(parameter, flag.name()));
+    }
+
+    private static boolean sets(String parameter, String flag) {
+        try {
+            String said = PercentEncoding.decode(parameter);
+            return said.equals(flag) || said.equals(flag + "=true");
+        } catch (IllegalArgumentException malformed) {
+            // Whoever parses the whole query says what is wrong with it.
+            return false;
+        }
+    }
+
+    /** Libraries that make queries write a space as a plus. */
+    private static String decode(String sent) {
+        String raw = sent.replace("+", "%20");
+        try {
+            return PercentEncoding.decode(raw);
+        } catch (IllegalArgumentException e) {
+            throw invalid("The query is malformed: in \"" + raw + "\" " + e.getMessage());
+        }
+    }
+
+    public boolean isEmpty() {
+        return values.isEmpty();
+    }
+
+    /**
+     * What the parameter says, null when it is absent. A flag is set by its name alone.
+     *
+     * @throws KvorumException INVALID_REQUEST when it is not of the field's kind
+     */
+    public Object said(RequestField<?> field) {
+        String text = values.get(field.name());
+        if (text != null) {
+            return field.said(Place.QUERY, text);
+        }
+        return values.containsKey(field.name())
+                ? field.said(Place.QUERY, field.kind() == Kind.FLAG ? "true" : "")
+                : null;
+    }
+
+    private static KvorumException invalid(String detail) {
+        return new KvorumException(FailureCode.INVALID_REQUEST, detail);
+    }
+}

@@ -1,0 +1,157 @@
+package io.kvorum.http.health;
+
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.CoordinatorMessages.GetCluster;
+import io.kvorum.bus.CoordinatorMessages.MemberView;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.StorageMessages.GetStats;
+import io.kvorum.bus.StorageMessages.Stats;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.json.JsonBytes;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.transfer.ReadGate;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** How the node is: {@code /health…} and {@code /metrics}. */
+public final class HealthRoutes {
+    private static final CharSequence PROMETHEUS =
+            HttpHeaders.createOptimized("text/plain; version=0.0.4; charset=utf-8");
+    private static final byte[] LIVE = "{\"status\":\"up\"}\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] READY = "{\"status\":\"up\",\"ready\":true}\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SERVING = "{\"status\":\"up\",\"serving\":true}\n".getBytes(StandardCharsets.US_ASCII);
+    /** A part that does not answer sooner is left out: a health check must not hang with what it checks. */
+    private static final long PART_TIMEOUT_MILLIS = 1_000;
+
+    private final NodeBus bus;
+    private final KvorumConfig config;
+    private final HealthSource health;
+    private final ReadGate readGate;
+    private final ServingCheck serving;
+    private final Supplier<Layout> layout;
+    private final Supplier<Future<String>> scrape;
+    private final String version;
+
+    public HealthRoutes(
+            NodeBus bus,
+            KvorumConfig config,
+            HealthSource health,
+            ReadGate readGate,
+            ServingCheck serving,
+            Supplier<Layout> layout,
+            Supplier<Future<String>> scrape,
+            String version) {
+        this.bus = bus;
+        this.config = config;
+        this.health = health;
+        this.readGate = readGate;
+        this.serving = serving;
+        this.layout = layout;
+        this.scrape = scrape;
+        this.version = version;
+    }
+
+    public Future<Answer> live(Exchange exchange) {
+        return Future.succeededFuture(Answer.json(LIVE));
+    }
+
+    public Future<Answer> ready(Exchange exchange) {
+        HealthSource.Status status = health.status();
+        if (status == HealthSource.Status.UP) {
+            return Future.succeededFuture(Answer.json(READY));
+        }
+        throw new KvorumException(
+                FailureCode.NOT_READY,
+                "The node is " + status.wireName(),
+                Map.of("ready", false, "stage", status.wireName()));
+    }
+
+    public Future<Answer> serving(Exchange exchange) {
+        HealthSource.Status status = health.status();
+        if (status != HealthSource.Status.UP) {
+            throw ServingCheck.refusal(status.wireName(), "The node is " + status.wireName());
+        }
+        if (serving.hasServed()) {
+            return Future.succeededFuture(Answer.json(SERVING));
+        }
+        return bus.ask(new GetCluster(), PART_TIMEOUT_MILLIS).transform(asked -> {
+            if (asked.failed()) {
+                throw ServingCheck.refusal("unreached", "The node is too busy to tell which members it reaches");
+            }
+            serving.require(reached(asked.result()));
+            return Future.succeededFuture(Answer.json(SERVING));
+        });
+    }
+
+    public Future<Answer> health(Exchange exchange) {
+        // Null of a part that does not answer.
+        Future<Stats> stats = bus.ask(new GetStats(), PART_TIMEOUT_MILLIS).otherwiseEmpty();
+        Future<ClusterView> cluster =
+                bus.ask(new GetCluster(), PART_TIMEOUT_MILLIS).otherwiseEmpty();
+        return Future.all(stats, cluster).map(both -> Answer.json(json(stats.result(), cluster.result())));
+    }
+
+    private byte[] json(Stats stats, ClusterView cluster) {
+        HealthSource.Status status = health.status();
+        Layout inForce = layout.get();
+        QuorumSpec quorum = inForce == null ? config.quorum().spec() : inForce.spec();
+        return JsonBytes.line(json -> {
+            json.writeStringField("status", status.wireName());
+            json.writeStringField("id", config.node().id());
+            json.writeStringField("cluster", config.cluster().name());
+            json.writeObjectField(
+                    "epoch", cluster == null ? null : cluster.topology().epoch());
+            json.writeObjectField("keys", stats == null ? null : stats.keys());
+            json.writeNumberField("uptimeMs", health.uptimeMillis());
+            json.writeStringField("version", version);
+            json.writeBooleanField("ready", status == HealthSource.Status.UP);
+            json.writeStringField("reads", reads(status));
+            json.writeBooleanField("transferring", readGate.isClosed() || isInMove(cluster));
+            json.writeObjectFieldStart("quorum");
+            json.writeNumberField("n", quorum.n());
+            json.writeNumberField("w", quorum.w());
+            json.writeNumberField("r", quorum.r());
+            json.writeEndObject();
+            json.writeObjectField(
+                    "members", cluster == null ? null : cluster.members().size());
+            json.writeObjectField(
+                    "reachable", cluster == null ? null : reached(cluster).size());
+        });
+    }
+
+    /** Scripts wait for the end of a transfer before they make the next change, and a move is one. */
+    private boolean isInMove(ClusterView clusterOrNull) {
+        return clusterOrNull != null
+                && (clusterOrNull.layout().isMoving()
+                        || clusterOrNull.topology().isJoining(config.node().id()));
+    }
+
+    /** Of which of its keys this node answers reads. A node that is ready may wait with them for another one to start. */
+    private String reads(HealthSource.Status status) {
+        // The gate is open until somebody knows what the disk holds.
+        if (status == HealthSource.Status.STARTING || !readGate.isConfirmed()) {
+            return "none";
+        }
+        return readGate.isClosed() ? "some" : "all";
+    }
+
+    private static List<String> reached(ClusterView cluster) {
+        return cluster.members().stream()
+                .filter(MemberView::reachable)
+                .map(view -> view.member().id())
+                .toList();
+    }
+
+    public Future<Answer> metrics(Exchange exchange) {
+        return scrape.get().map(text -> Answer.of(200, PROMETHEUS, text.getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,116 @@
+package io.kvorum.http.health;
+
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.transfer.ReadGate;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether the cluster can count on this node, so that an update may stop the next one: it holds its key ranges, and the
+ * members that it reaches reach it. A member takes this node for up once a ping was answered, and pings all the time.
+ *
+ * <p>A node that has served goes on serving until it leaves. Otherwise the loss of one member, whose keys all others then receive,
+ * would take every node out of the load balancer at once. One for each node; used from any thread.
+ */
+public final class ServingCheck {
+    private final String self;
+    private final ReadGate readGate;
+    private final Supplier<Topology> topology;
+    private final Set<String> pingedBy = new HashSet<>();
+    private boolean hasServed;
+
+    /** @param topology the one in force; null before the node knows it */
+    public ServingCheck(String self, ReadGate readGate, Supplier<Topology> topology) {
+        this.self = self;
+        this.readGate = readGate;
+        this.topology = topology;
+    }
+
+    /** A ping counts only once this node refuses nothing, for a refusal may make the member take it for down again. */
+    public synchronized void pinged(String callerOrNull, HealthSource.Status status) {
+        Topology known = topology.get();
+        if (known == null || !known.isNode(self)) {
+            reset();
+        } else if (!hasServed
+                && callerOrNull != null
+                && known.isNode(callerOrNull)
+                && status == HealthSource.Status.UP
+                && holdsRanges(known)) {
+            pingedBy.add(callerOrNull);
+        }
+    }
+
+    /**
+     * Whether the node has served and still does, so that nobody need find out whom it reaches.
+     *
+     * @throws KvorumException NOT_READY when it is in no cluster
+     */
+    synchronized boolean hasServed() {
+        requireCluster();
+        return hasServed;
+    }
+
+    /**
+     * Returns if the node serves. The reasons name no member, because anybody may ask.
+     *
+     * @param reached the members that this node takes for up
+     * @throws KvorumException NOT_READY with the reason as {@code stage}
+     */
+    synchronized void require(Collection<String> reached) {
+        Topology known = requireCluster();
+        if (hasServed) {
+            return;
+        }
+        if (!holdsRanges(known)) {
+            throw readGate.isConfirmed()
+                    ? refusal("receiving", "The node is still receiving key ranges")
+                    : refusal("unconfirmed", "The node waits to hear from a member whether it holds all its data");
+        }
+        // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
+        if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
+            throw refusal("unreached", "The node reaches no other member yet. If that lasts, look for them in its log");
+        }
+        long missing = reached.stream()
+                .filter(member -> !member.equals(self) && !pingedBy.contains(member))
+                .count();
+        if (missing > 0) {
+            throw refusal(
+                    "unreached",
+                    "The node waits for a call from " + missing + " of the members that it reaches. If that lasts,"
+                            + " check that they can reach it at http.advertised");
+        }
+        hasServed = true;
+    }
+
+    private Topology requireCluster() {
+        Topology known = topology.get();
+        if (known == null || known.equals(Topology.NONE)) {
+            throw refusal("no_cluster", "The node does not know its cluster yet");
+        }
+        if (!known.isNode(self)) {
+            reset();
+            throw refusal("left", "The node is no member of its cluster any more");
+        }
+        return known;
+    }
+
+    /** A joining node has no ranges yet, and passes requests on to the members. */
+    private boolean holdsRanges(Topology known) {
+        return known.isJoining(self) || !readGate.isClosed();
+    }
+
+    private void reset() {
+        hasServed = false;
+        pingedBy.clear();
+    }
+
+    static KvorumException refusal(String stage, String detail) {
+        return new KvorumException(FailureCode.NOT_READY, detail, Map.of("serving", false, "stage", stage));
+    }
+}

@@ -1,0 +1,2 @@
+/** The routes for probes and metrics. */
+package io.kvorum.http.health;

@@ -1,0 +1,268 @@
+package io.kvorum.http.internal;
+
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StorageMessages.Fetch;
+import io.kvorum.bus.StorageMessages.Fetched;
+import io.kvorum.bus.StorageMessages.Merge;
+import io.kvorum.bus.StorageMessages.MergeOfDeparted;
+import io.kvorum.bus.StorageMessages.MergeResults;
+import io.kvorum.bus.StorageMessages.Wanted;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.LimitsConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.ApiHandler;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.JsonBodies;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.port.Clock;
+import io.kvorum.protocol.Answerer.ByPart;
+import io.kvorum.protocol.FetchCodec;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.PingCodec;
+import io.kvorum.protocol.ReplicateCodec;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestRules;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** What nodes ask of each other: {@code /internal/…}, as {@link PeerCalls} says. */
+public final class InternalRoutes {
+    private static final byte[] NOTHING = {};
+    private static final CharSequence CALL = HttpHeaders.createOptimized(InternalHeaders.CALL);
+
+    private final TakenCalls taken;
+    private final NodeBus bus;
+    private final RequestRules rules;
+    private final KvorumConfig config;
+    private final LimitsConfig limits;
+    private final PeerGate gate;
+    private final ReadGate readGate;
+    private final Supplier<Topology> topology;
+    private final Clock clock;
+    /** Hears who has got an answer to a ping; null for a caller that is no node. */
+    private final Consumer<String> pinged;
+
+    private final Map<PeerCall<?, ?>, ApiHandler> byHand;
+
+    public InternalRoutes(
+            NodeBus bus,
+            RequestRules rules,
+            KvorumConfig config,
+            PeerGate gate,
+            ReadGate readGate,
+            TakenCalls taken,
+            Supplier<Topology> topology,
+            Clock clock,
+            Consumer<String> pinged) {
+        this.bus = bus;
+        this.rules = rules.betweenNodes();
+        this.config = config;
+        this.limits = config.limits();
+        this.gate = gate;
+        this.readGate = readGate;
+        this.taken = taken;
+        this.topology = topology;
+        this.clock = clock;
+        this.pinged = pinged;
+        this.byHand = Map.of(
+                PeerCalls.REPLICATE,
+                this::replicate,
+                PeerCalls.FETCH,
+                this::fetchAll,
+                PeerCalls.TRANSFER,
+                new TransferRoutes(bus, config, gate, readGate)::next,
+                PeerCalls.TOPOLOGY,
+                this::topology,
+                PeerCalls.PING,
+                this::ping);
+    }
+
+    /** What answers a call. */
+    public ApiHandler handler(PeerCall<?, ?> call) {
+        return call.answerer() instanceof ByPart<?> part
+                ? exchange -> answer(exchange, call.route(), part)
+                : Objects.requireNonNull(byHand.get(call), () -> "Nobody answers " + call.route());
+    }
+
+    private <A> Future<Answer> answer(Exchange exchange, PeerCall.Route route, ByPart<A> answerer) {
+        long deadline = gate.enter(exchange, route.mustName());
+        return body(exchange, route, deadline)
+                .map(body -> answerer.reader().read(body, rules, deadline))
+                .compose(question -> {
+                    if (answerer.onlyOnce()) {
+                        taken.take(exchange.header(CALL));
+                    }
+                    Future<Void> ready =
+                            answerer.asItIs() ? gate.heard(exchange, deadline) : gate.caughtUp(exchange, deadline);
+                    return ready.compose(known -> bus.ask(question, exchange.waitMillis(deadline)));
+                })
+                .recover(failure -> Future.failedFuture(exchange.mayWrite() ? failure : RequestRules.ofRead(failure)))
+                // The layout may have changed while the answer was made, and the caller must hear of that.
+                .andThen(made -> gate.tellTopology(exchange))
+                .map(answer -> answer == null
+                        ? Answer.empty()
+                        : Answer.of(200, answerer.type(), answerer.writer().apply(answer)));
+    }
+
+    private Future<byte[]> body(Exchange exchange, PeerCall.Route route, long deadline) {
+        if (route.type() == null) {
+            exchange.requireNoParameters();
+            return Future.succeededFuture(NOTHING);
+        }
+        return JsonBodies.read(exchange, route, config, deadline);
+    }
+
+    /** One record as {@code application/json}, or one a line as {@code application/x-ndjson}. */
+    private Future<Answer> replicate(Exchange exchange) {
+        long deadline = gate.enter(exchange, true);
+        MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
+        boolean batch = type.name().equals(MediaType.NDJSON_NAME);
+        if (!batch && !type.isJson()) {
+            throw JsonBodies.unsupported(exchange, "application/json or application/x-ndjson", type);
+        }
+        type.requireUtf8();
+        exchange.requireBody();
+        return exchange.body(PeerCalls.REPLICATE.route().maxBytes().applyAsInt(config), deadline)
+                .map(body -> records(body, batch))
+                .compose(records ->
+                        gate.caughtUp(exchange, deadline).compose(ready -> merge(exchange, records, deadline)))
+                .map(results -> {
+                    // The sender may ack on this answer: it must hear of a topology that took force meanwhile.
+                    gate.tellTopology(exchange);
+                    return results;
+                })
+                .map(results ->
+                        batch ? Answer.lines(List.of(ReplicateCodec.encodeAnswer(results))) : single(results.get(0)));
+    }
+
+    private ReplicateCodec.Batch records(byte[] body, boolean batch) {
+        ReplicateCodec.Batch records = ReplicateCodec.decodeRequest(body, limits.batchRecords(), rules);
+        if (records.size() > 1 && body.length > limits.batchBytes()) {
+            throw new KvorumException(
+                    FailureCode.TOO_LARGE,
+                    "A batch has at most " + limits.batchBytes() + " bytes (limits.batchBytes), this one has "
+                            + body.length,
+                    Map.of("limit", limits.batchBytes()));
+        }
+        if (!batch && records.size() != 1) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "application/json carries one record on one line, found " + records.size()
+                            + "; use application/x-ndjson for several");
+        }
+        return records;
+    }
+
+    private Future<List<KvorumException>> merge(Exchange exchange, ReplicateCodec.Batch records, long deadline) {
+        if (records.good().isEmpty()) {
+            return Future.succeededFuture(records.results(List.of()));
+        }
+        PeerGate.requireTime(exchange, deadline);
+        String sender = exchange.header(InternalHeaders.NODE);
+        Topology members = topology.get();
+        String self = config.node().id();
+        if (members.hasApplied(self) && !members.isReplica(self)) {
+            KvorumException refusal = new KvorumException(
+                    FailureCode.UNAVAILABLE, "Node " + self + " takes no records until a move makes it a replica");
+            return Future.succeededFuture(
+                    records.results(Collections.nCopies(records.good().size(), refusal)));
+        }
+        // A joining node sends no old records of its own, but its read repair brings those of the members.
+        boolean isMember =
+                sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
+        Question<MergeResults> merge = isMember ? new Merge(records.good()) : new MergeOfDeparted(records.good());
+        return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> records.results(merged.failures()));
+    }
+
+    private static Answer single(KvorumException failure) {
+        if (failure != null) {
+            throw failure;
+        }
+        return Answer.json(ReplicateCodec.encodeStored());
+    }
+
+    public Future<Answer> fetch(Exchange exchange) {
+        long deadline = gate.enter(exchange, false);
+        String key = RequestKeys.decode(exchange.rawKey(), rules);
+        Gateway.authorize(exchange.caller(), Operation.GET, key);
+        exchange.requireNoParameters();
+        // Who may only read must not be heard on members and lives, whatever headers it sends.
+        Future<Void> known = exchange.speaksAsNode() ? gate.caughtUp(exchange, deadline) : Future.succeededFuture();
+        return known.compose(ready -> fetch(exchange, List.of(new Wanted(key, null)), deadline))
+                .map(fetched -> {
+                    Record record = fetched.found().get(0).record();
+                    if (record == null) {
+                        throw new KvorumException(FailureCode.NOT_FOUND, "This node never heard of the key");
+                    }
+                    return Answer.json(record.line());
+                });
+    }
+
+    /** Many keys at once; see {@link FetchCodec}. */
+    private Future<Answer> fetchAll(Exchange exchange) {
+        long deadline = gate.enter(exchange, false);
+        return JsonBodies.read(exchange, PeerCalls.FETCH.route(), config, deadline)
+                .map(body -> FetchCodec.decodeRequest(body, limits.batchRecords(), rules))
+                .compose(wanted ->
+                        gate.caughtUp(exchange, deadline).compose(ready -> answers(exchange, wanted, deadline)));
+    }
+
+    private Future<Answer> answers(Exchange exchange, List<Wanted> wanted, long deadline) {
+        // Asked before the records are: what arrives meanwhile makes no refusal wrong.
+        List<KvorumException> refusals = readGate.isClosed() ? new ArrayList<>(wanted.size()) : null;
+        if (refusals != null) {
+            wanted.forEach(one -> refusals.add(readGate.refusal(one.key())));
+        }
+        return fetch(exchange, wanted, deadline)
+                // The records may be missing because a switch has given them to other nodes meanwhile.
+                .andThen(fetched -> gate.tellTopology(exchange))
+                .map(fetched -> Answer.lines(FetchCodec.encodeAnswer(fetched.found(), refusals)));
+    }
+
+    /** As much as goes into a batch, at least one record: large ones must fill neither this node's memory nor the asker's. */
+    private Future<Fetched> fetch(Exchange exchange, List<Wanted> wanted, long deadline) {
+        if (wanted.isEmpty()) {
+            return Future.succeededFuture(new Fetched(List.of()));
+        }
+        PeerGate.requireTime(exchange, deadline);
+        long wait = exchange.waitMillis(deadline);
+        return bus.ask(new Fetch(wanted, limits.batchBytes()), wait)
+                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+    }
+
+    private Future<Answer> topology(Exchange exchange) {
+        if (gate.isLookAtNewcomer(exchange)) {
+            return Future.succeededFuture(Answer.empty());
+        }
+        long deadline = gate.enter(exchange, false);
+        gate.tellPlacement(exchange);
+        return gate.heard(exchange, deadline)
+                .map(heard -> Answer.json(topology.get().toJson()));
+    }
+
+    private Future<Answer> ping(Exchange exchange) {
+        long deadline = gate.enter(exchange, false);
+        return gate.caughtUp(exchange, deadline)
+                .onSuccess(ready -> pinged.accept(exchange.header(InternalHeaders.NODE)))
+                .map(ready -> gate.comparesClocks(exchange)
+                        ? Answer.json(PingCodec.encode(clock.wallMillis()))
+                        : Answer.empty());
+    }
+}

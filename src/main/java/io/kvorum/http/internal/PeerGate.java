@@ -1,0 +1,435 @@
+package io.kvorum.http.internal;
+
+import io.kvorum.bus.CoordinatorMessages.CatchUp;
+import io.kvorum.bus.CoordinatorMessages.Hear;
+import io.kvorum.bus.CoordinatorMessages.HearLevels;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.BuildVersion;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
+import io.kvorum.ring.Placement;
+import io.kvorum.version.Level;
+import io.kvorum.version.WholeNumber;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * What nodes tell each other with every call: which cluster they belong to, which topology they know, how long they will
+ * wait. Answers carry this node's side of it, failures included. Used on one event loop.
+ */
+public final class PeerGate {
+    private static final CharSequence CLUSTER = HttpHeaders.createOptimized(InternalHeaders.CLUSTER);
+    private static final CharSequence PLACEMENT = HttpHeaders.createOptimized(InternalHeaders.PLACEMENT);
+    private static final CharSequence EPOCH = HttpHeaders.createOptimized(InternalHeaders.EPOCH);
+    private static final CharSequence TOPOLOGY = HttpHeaders.createOptimized(InternalHeaders.TOPOLOGY);
+    private static final CharSequence NODE = HttpHeaders.createOptimized(InternalHeaders.NODE);
+    private static final CharSequence RECEIVER = HttpHeaders.createOptimized(InternalHeaders.RECEIVER);
+    private static final CharSequence ADDRESS = HttpHeaders.createOptimized(InternalHeaders.ADDRESS);
+    private static final CharSequence LIFE = HttpHeaders.createOptimized(InternalHeaders.LIFE);
+    private static final CharSequence KNOWS = HttpHeaders.createOptimized(InternalHeaders.KNOWS);
+    private static final CharSequence LEVEL = HttpHeaders.createOptimized(InternalHeaders.LEVEL);
+    private static final CharSequence DEADLINE = HttpHeaders.createOptimized(InternalHeaders.DEADLINE);
+
+    private static final Future<Void> AT_ONCE = Future.succeededFuture();
+
+    private final NodeBus bus;
+    private final String node;
+    private final String cluster;
+    private final Placement configured;
+    private final boolean isNGiven;
+    private final long defaultMillis;
+    private final long maxMillis;
+    private final Supplier<Topology> topology;
+    private final Supplier<Layout> layout;
+    private final Supplier<Lives> lives;
+    private final Supplier<Levels> levels;
+    private final String version = BuildVersion.read();
+    private Topology known;
+    private String knownEpoch = "";
+    /** What the last caller said of levels that speaks enough: mostly all say the same. */
+    private String goodLevels;
+    /** The last placement that a caller told and that agreed, with the layout that it was compared with. */
+    private String goodPlacement;
+
+    private Layout comparedWith;
+
+    /**
+     * Wires the gate.
+     *
+     * @param topology the topology in force; null before the node knows it
+     * @param layout the one in force; null before the node knows it
+     * @param lives this node's life and those it knows; null before it knows them
+     * @param levels the levels that this node speaks and uses; null before it knows them
+     */
+    public PeerGate(
+            NodeBus bus,
+            KvorumConfig config,
+            Supplier<Topology> topology,
+            Supplier<Layout> layout,
+            Supplier<Lives> lives,
+            Supplier<Levels> levels) {
+        this.bus = bus;
+        this.node = config.node().id();
+        this.cluster = config.cluster().name();
+        this.configured = config.placement();
+        this.isNGiven = config.quorum().isNGiven();
+        this.layout = layout;
+        this.defaultMillis = config.quorum().peerTimeoutMs();
+        this.maxMillis = config.quorum().maxTimeoutMs();
+        this.topology = topology;
+        this.lives = lives;
+        this.levels = levels;
+    }
+
+    /**
+     * Checks the headers; to be called first.
+     *
+     * @param mustName whether the caller must name its cluster; an operator's look at a node need not
+     * @return the deadline on the monotonic clock
+     * @throws KvorumException FOREIGN_CLUSTER, WRONG_NODE, INVALID_REQUEST, DEADLINE_EXPIRED or NOT_READY
+     */
+    long enter(Exchange exchange, boolean mustName) {
+        greet(exchange, mustName);
+        if (!isMemberOfAny()) {
+            throw notReady();
+        }
+        long deadline = exchange.deadlineNanos(millis(exchange.header(DEADLINE)));
+        requireTime(exchange, deadline);
+        return deadline;
+    }
+
+    private void greet(Exchange exchange, boolean mustName) {
+        exchange.putHeader(NODE, node);
+        tellTopology(exchange);
+        requireCluster(exchange, mustName);
+        requireReceiver(exchange);
+        requireLevelInUse(exchange);
+        tellLives(exchange);
+    }
+
+    /**
+     * Whether a node that looks for its cluster, and tells nothing of its own, has come to one that does not know its own yet.
+     * The headers of the answer say all there is.
+     */
+    boolean isLookAtNewcomer(Exchange exchange) {
+        if (exchange.header(NODE) == null || exchange.header(LIFE) != null) {
+            return false;
+        }
+        greet(exchange, false);
+        return !isMemberOfAny();
+    }
+
+    /** Whether the caller is a node of a version that compares clocks: these came with the level {@link Level#PROMISE_FLOOR}. */
+    boolean comparesClocks(Exchange exchange) {
+        return SpokenLevels.parse(exchange.header(LEVEL)).build() >= Level.PROMISE_FLOOR.number();
+    }
+
+    /** Puts the topology in force now on the answer. */
+    @SuppressWarnings("ReferenceEquality") // a changed topology is another object; comparing contents would cost
+    void tellTopology(Exchange exchange) {
+        Topology current = topology.get();
+        if (current != known) {
+            known = current;
+            knownEpoch = Long.toString(current.epoch());
+        }
+        if (known != null) {
+            exchange.putHeader(EPOCH, knownEpoch);
+            exchange.putHeader(TOPOLOGY, known.digest());
+        }
+    }
+
+    /** This node's own, once a call has passed {@link #enter}. */
+    String incarnation() {
+        return lives.get().ownText();
+    }
+
+    private boolean isMemberOfAny() {
+        return known != null && !known.equals(Topology.NONE);
+    }
+
+    /**
+     * What the node knew before the call: what it hears by it is no memory. While it looks for its cluster it tells nobody but
+     * nodes of its own id, for one of them may be itself, and another one must not run.
+     */
+    private void tellLives(Exchange exchange) {
+        Lives told = lives.get();
+        String caller = exchange.header(NODE);
+        if (told == null || caller == null) {
+            return;
+        }
+        // A new node tells its levels too: the founders of a cluster start at the one that they all speak.
+        exchange.putHeader(LEVEL, levels.get().ownText());
+        if (!(isMemberOfAny() || caller.equals(node))) {
+            return;
+        }
+        exchange.putHeader(LIFE, told.ownText());
+        String knownLife = told.knownText(caller);
+        if (knownLife != null) {
+            exchange.putHeader(KNOWS, knownLife);
+        }
+    }
+
+    /**
+     * Refuses a node of another cluster that asks for what people may ask for too, who name none.
+     *
+     * @throws KvorumException FOREIGN_CLUSTER
+     */
+    public void requireNoStranger(Exchange exchange) {
+        requireCluster(exchange, false);
+    }
+
+    /**
+     * Refuses a node that asks to become a member and would not understand the others.
+     *
+     * @throws KvorumException FOREIGN_CLUSTER, or NOT_READY while this node starts
+     */
+    public void requireLevelOfNewcomer(Exchange exchange) {
+        Levels own = levels.get();
+        if (own == null || exchange.header(NODE) == null) {
+            return;
+        }
+        Topology members = topology.get();
+        if (members == null) {
+            throw notReady();
+        }
+        requireLevel(exchange, own.requiredOfNewcomers(members.memberIds()));
+    }
+
+    private static KvorumException notReady() {
+        return new KvorumException(FailureCode.NOT_READY, "The node does not know its topology yet");
+    }
+
+    /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */
+    private void requireLevelInUse(Exchange exchange) {
+        Levels own = levels.get();
+        String said = exchange.header(LEVEL);
+        boolean isGood = own == null || own.own().uses() == 1 || (said != null && said.equals(goodLevels));
+        if (!isGood && exchange.header(NODE) != null) {
+            requireLevel(exchange, own.own().uses());
+            goodLevels = said;
+        }
+    }
+
+    /** With a code that the released build knows too: it takes this node for one of another cluster, and shows the detail. */
+    private void requireLevel(Exchange exchange, int least) {
+        SpokenLevels said = SpokenLevels.parse(exchange.header(LEVEL));
+        if (said.speaks() < least) {
+            throw new KvorumException(
+                    FailureCode.FOREIGN_CLUSTER,
+                    said.tooLittle(exchange.header(NODE), least, version),
+                    Map.of("level", least));
+        }
+    }
+
+    private void requireCluster(Exchange exchange, boolean mustName) {
+        String named = exchange.header(CLUSTER);
+        if (named == null ? mustName : !named.equals(cluster)) {
+            throw named == null
+                    ? new KvorumException(
+                            FailureCode.INVALID_REQUEST,
+                            "The header " + InternalHeaders.CLUSTER + " is missing; it names the sender's cluster")
+                    : new KvorumException(
+                            FailureCode.FOREIGN_CLUSTER,
+                            "This node belongs to the cluster \"" + cluster + "\", the request to \"" + named + "\"",
+                            Map.of("cluster", cluster));
+        }
+        String theirs = exchange.header(PLACEMENT);
+        if (theirs != null && !agrees(theirs, exchange)) {
+            throw new KvorumException(
+                    FailureCode.FOREIGN_CLUSTER,
+                    placementsDiffer(theirs, exchange.header(NODE)),
+                    Map.of("cluster", cluster));
+        }
+    }
+
+    /** What gives this node's keys their replicas at present. */
+    Placement placement() {
+        Layout inForce = layout.get();
+        return inForce == null ? configured : inForce.ring().placement();
+    }
+
+    /** Once a move has set N, it comes with the member list. Before, nodes must agree on it, but for a newcomer that takes the cluster's. */
+    @SuppressWarnings("ReferenceEquality") // a changed layout is another object; comparing contents would cost
+    private boolean agrees(String theirs, Exchange exchange) {
+        Topology members = topology.get();
+        Layout inForce = layout.get();
+        if (inForce == comparedWith && theirs.equals(goodPlacement)) {
+            return true;
+        }
+        Placement own = placement();
+        if (theirs.equals(own.toString()) || theirs.equals(own.vnodesText())) {
+            goodPlacement = theirs;
+            comparedWith = inForce;
+            return true;
+        }
+        if (!theirs.endsWith("," + own.vnodesText())) {
+            return false;
+        }
+        if (members == null || members.equals(Topology.NONE) || members.layout().quorum() != null) {
+            // A node that knows no cluster yet answers nothing but that.
+            return true;
+        }
+        Applicant applicant = Applicant.parse(exchange.header(InternalHeaders.APPLICANT));
+        return applicant != null
+                && tellsN(members)
+                && (!applicant.isNGiven() || applicant.makesGrow(members, own.n(), isNGiven));
+    }
+
+    /** Whether newcomers may take this node's N. They would add majorities for W and R, which may not meet other quorums. */
+    private boolean tellsN(Topology members) {
+        Levels own = levels.get();
+        Layout inForce = layout.get();
+        if (own == null
+                || inForce == null
+                || !inForce.spec().equals(QuorumSpec.majoritiesOf(inForce.spec().n()))) {
+            return false;
+        }
+        // A lone member that has just started is about to use the level that it speaks.
+        int level =
+                members.members().size() == 1 ? own.own().speaks() : own.own().uses();
+        return level >= Level.PROMISE_FLOOR.number();
+    }
+
+    /** Puts on the answer by which N a newcomer is to find the replicas of a key. */
+    void tellPlacement(Exchange exchange) {
+        if (tellsN(topology.get())) {
+            exchange.putHeader(PLACEMENT, placement().toString());
+        }
+    }
+
+    /** Mostly read in the log of the other node, so it names both, and says which one can change if that is known here. */
+    private String placementsDiffer(String theirs, String callerOrNull) {
+        String caller = callerOrNull == null ? "the sender" : callerOrNull;
+        String placement = placement().toString();
+        Topology members = topology.get();
+        boolean alone = members != null && members.members().size() == 1;
+        boolean isNew = members != null && callerOrNull != null && !members.isMember(callerOrNull);
+        return node + " finds the replicas of a key by " + placement + ", and " + caller + " by " + theirs
+                + ": quorum.n and cluster.vnodes must be the same on all nodes of a cluster. "
+                + (alone
+                        ? node + " is the only member so far: start it again with " + flags(theirs)
+                                + ", and keep these flags"
+                        : "Start the one that is new here again with those of the other"
+                                + (isNew ? ", " + caller + " with " + flags(placement) : ""));
+    }
+
+    private static String flags(String placement) {
+        return placement
+                .replace("vnodes=", "--set cluster.vnodes=")
+                .replace("n=", "--n ")
+                .replace(",", " ");
+    }
+
+    /**
+     * Refuses what is meant for another node, before lives are told: what the sender knows of that one would make this one
+     * believe that it lost its data. The topology on the answer tells the sender where the two are now.
+     */
+    private void requireReceiver(Exchange exchange) {
+        String receiver = exchange.header(RECEIVER);
+        if (receiver != null && !receiver.equals(node)) {
+            throw new KvorumException(
+                    FailureCode.WRONG_NODE,
+                    "This is " + node + ", and the call is for " + receiver
+                            + ": the sender goes by an old address until it hears of the new one. Correct cluster.peers"
+                            + " there if it does not",
+                    Map.of("node", node));
+        }
+    }
+
+    private long millis(String header) {
+        return header == null ? defaultMillis : Math.min(maxMillis, number(InternalHeaders.DEADLINE, header));
+    }
+
+    /** @throws KvorumException DEADLINE_EXPIRED when nobody waits for the answer any more */
+    static void requireTime(Exchange exchange, long deadlineNanos) {
+        if (exchange.remainingMillis(deadlineNanos) <= 0) {
+            throw new KvorumException(
+                    FailureCode.DEADLINE_EXPIRED, "The sender's deadline passed before the work began");
+        }
+    }
+
+    /** Completes when this node knows at least what the caller knows; at once when they agree. */
+    Future<Void> caughtUp(Exchange exchange, long deadlineNanos) {
+        Future<Void> heard = heard(exchange, deadlineNanos);
+        return heard.succeeded()
+                ? topologyCaughtUp(exchange, deadlineNanos)
+                : heard.compose(done -> topologyCaughtUp(exchange, deadlineNanos));
+    }
+
+    /**
+     * Completes when this node remembers what the caller tells of lives. To be awaited before each answer, for that tells the
+     * caller this node's life, and overwrites what the caller remembered of it.
+     */
+    Future<Void> heard(Exchange exchange, long deadlineNanos) {
+        String caller = exchange.header(NODE);
+        String life = exchange.header(LIFE);
+        Lives told = lives.get();
+        if (caller == null || life == null || told == null) {
+            return AT_ONCE;
+        }
+        hearLevels(exchange, caller);
+        if (told.agree(caller, life, exchange.header(KNOWS))) {
+            return AT_ONCE;
+        }
+        Hear hear = new Hear(caller, life, exchange.header(KNOWS));
+        return bus.ask(hear, exchange.waitMillis(deadlineNanos));
+    }
+
+    /** Nobody waits for it. A node tells it with every call, so one that goes by another member list now is heard later. */
+    private void hearLevels(Exchange exchange, String caller) {
+        String said = exchange.header(LEVEL);
+        String digest = exchange.header(TOPOLOGY);
+        if (!levels.get().agree(caller, said) && known.digest().equals(digest)) {
+            bus.ask(new HearLevels(caller, said, digest), defaultMillis);
+        }
+    }
+
+    private Future<Void> topologyCaughtUp(Exchange exchange, long deadlineNanos) {
+        String epoch = exchange.header(EPOCH);
+        String digest = exchange.header(TOPOLOGY);
+        if (epoch == null || digest == null || (digest.equals(known.digest()) && epoch.equals(knownEpoch))) {
+            return AT_ONCE;
+        }
+        String address = exchange.header(ADDRESS);
+        if (address == null) {
+            return AT_ONCE;
+        }
+        CatchUp catchUp = new CatchUp(number(InternalHeaders.EPOCH, epoch), digest, checked(address));
+        return bus.ask(catchUp, exchange.waitMillis(deadlineNanos)).map(done -> {
+            requireTime(exchange, deadlineNanos);
+            return null;
+        });
+    }
+
+    private static String checked(String address) {
+        try {
+            return new Member("sender", address).address();
+        } catch (IllegalArgumentException e) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST, "The header " + InternalHeaders.ADDRESS + ": " + e.getMessage());
+        }
+    }
+
+    private static long number(String name, String text) {
+        long number = WholeNumber.parse(text);
+        if (number < 0) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "The header " + name + " must be a whole number, found \"" + text + "\"");
+        }
+        return number;
+    }
+}

@@ -1,0 +1,71 @@
+package io.kvorum.http.internal;
+
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.StorageMessages.NextSlice;
+import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.JsonBodies;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.TransferCodec;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferCursors;
+import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.request.RequestRules;
+import io.vertx.core.Future;
+import java.util.function.Predicate;
+
+/** Key ranges that another node takes over: {@code /internal/transfer}. */
+final class TransferRoutes {
+    private final NodeBus bus;
+    private final KvorumConfig config;
+    private final PeerGate gate;
+    private final ReadGate readGate;
+
+    /** @param readGate what this node holds for sure */
+    TransferRoutes(NodeBus bus, KvorumConfig config, PeerGate gate, ReadGate readGate) {
+        this.bus = bus;
+        this.config = config;
+        this.gate = gate;
+        this.readGate = readGate;
+    }
+
+    /** One page, which ends with how to ask for the next; see {@link TransferCodec}. */
+    Future<Answer> next(Exchange exchange) {
+        long deadline = gate.enter(exchange, true);
+        return JsonBodies.read(exchange, PeerCalls.TRANSFER.route(), config, deadline)
+                .map(TransferCodec::decodeRequest)
+                .compose(asked -> gate.caughtUp(exchange, deadline).compose(ready -> next(exchange, asked, deadline)));
+    }
+
+    private TransferCursors cursors(TransferRequest request) {
+        return new TransferCursors(gate.incarnation(), readGate.stateSince(request.since()));
+    }
+
+    private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice) {
+        if (!cursors.equals(cursors(request))) {
+            throw TransferCursors.outdated();
+        }
+        // By the list that it knew before the call the caller would take it for one that knows less.
+        gate.tellTopology(exchange);
+        Slice page = new Slice(slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total());
+        return Answer.lines(TransferCodec.encodePage(page, cursors.state()));
+    }
+
+    private Future<Answer> next(Exchange exchange, TransferCodec.Asked asked, long deadline) {
+        if (!readGate.isConfirmed()) {
+            throw new KvorumException(
+                    FailureCode.NOT_READY,
+                    "The node has just started and does not know yet whether it holds all that it should give");
+        }
+        Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate.placement())::contains : null;
+        TransferCursors cursors = cursors(asked.request());
+        long wait = exchange.waitMillis(deadline);
+        return bus.ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)
+                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)))
+                .map(slice -> page(exchange, asked.request(), cursors, slice));
+    }
+}

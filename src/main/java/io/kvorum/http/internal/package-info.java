@@ -1,0 +1,2 @@
+/** The routes under {@code /internal}, by which nodes call each other. */
+package io.kvorum.http.internal;

@@ -1,0 +1,270 @@
+package io.kvorum.http.keys;
+
+import io.kvorum.config.LimitsConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.WaitingRead;
+import io.kvorum.gateway.WatchGateway;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.JsonBodies;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.json.JsonFields;
+import io.kvorum.request.Addition;
+import io.kvorum.request.AnswerJson;
+import io.kvorum.request.ETags;
+import io.kvorum.request.Operation;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.RequestRules;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.ExpiryText;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+
+/** Reads and writes of one key: {@code /kv/:key}. */
+public final class KeyRoutes {
+    private static final CharSequence CONTEXT = HttpHeaders.createOptimized(RequestFields.CONTEXT.header());
+    private static final CharSequence EXPIRES = HttpHeaders.createOptimized(RequestFields.EXPIRES.header());
+
+    private static final CharSequence CONTENT_RANGE = HttpHeaders.createOptimized("Content-Range");
+
+    private static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");
+    private static final CharSequence CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
+
+    /** Else the scripts of a page that somebody stored could read and write all keys, for it comes from where the API is. */
+    private static final CharSequence SANDBOX = HttpHeaders.createOptimized("sandbox");
+
+    private static final CharSequence SECURITY_POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
+
+    private final Gateway gateway;
+    private final WatchGateway watches;
+    private final Admission admission;
+    private final RequestRules rules;
+    private final int maxValue;
+    private final int maxJson;
+    private final int maxContextHeader;
+
+    public KeyRoutes(
+            Gateway gateway, WatchGateway watches, Admission admission, RequestRules rules, LimitsConfig limits) {
+        this.gateway = gateway;
+        this.watches = watches;
+        this.admission = admission;
+        this.rules = rules;
+        this.maxValue = limits.valueBytes();
+        this.maxJson = limits.valueJsonBytes();
+        this.maxContextHeader = limits.headerBytes() / 2;
+    }
+
+    /** What a request on a key says in its first line. */
+    private record Target(Operation operation, String key, RequestOptions options, long timeoutMillis) {
+        /** All that the request says beside key and value. */
+        RequestOptions options(Exchange exchange, JsonFields body) {
+            return KeyOptions.of(operation).all(options, exchange, body, key);
+        }
+    }
+
+    private Target target(Operation operation, Exchange exchange) {
+        String key = RequestKeys.decode(exchange.rawKey(), rules);
+        Gateway.authorize(exchange.caller(), operation, key);
+        RequestOptions options = KeyOptions.of(operation).inQuery(exchange, key);
+        return new Target(operation, key, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
+    }
+
+    public Future<Answer> get(Exchange exchange) {
+        Target target = target(Operation.GET, exchange);
+        Accept accept = Accept.of(exchange);
+        if (target.options().get(RequestFields.WAIT) != null) {
+            return getWhenChanged(exchange, target, accept);
+        }
+        long deadline = exchange.deadlineNanos(target.timeoutMillis());
+        ReadRequest request = new ReadRequest(target.key(), target.options(), deadline);
+        long waitMillis = RequestRules.waitMillis(target.timeoutMillis());
+        return gateway.get(
+                exchange.caller(),
+                request,
+                waitMillis,
+                answer -> Future.succeededFuture(found(exchange, target, accept, answer)));
+    }
+
+    /** Unlike a plain read, this one refuses a malformed {@code If-None-Match}, and takes {@code *} for any value. */
+    private Future<Answer> getWhenChanged(Exchange exchange, Target target, Accept accept) {
+        RequestOptions options = target.options(exchange, null);
+        WaitingRead read = watches.read(
+                exchange::reauthenticated, target.key(), options, target.timeoutMillis(), exchange::beginFollowing);
+        exchange.whenGone(read::cancel);
+        boolean knowsAny = ETags.ANY.equals(options.get(RequestFields.IF_NONE_MATCH));
+        return read.answer().map(answer -> {
+            Answer found = found(exchange, target, accept, answer);
+            return knowsAny ? Answer.notModified() : found;
+        });
+    }
+
+    private Answer found(Exchange exchange, Target target, Accept accept, ReadAnswer answer) {
+        String context = answer.versioned().wasWritten() ? contextOf(exchange, answer.key(), answer.versioned()) : null;
+        Sibling only = AnswerJson.onlyValue(answer.versioned());
+        if (only == null) {
+            if (!AnswerJson.isFound(answer)) {
+                throw AnswerJson.notFound(answer, context);
+            }
+            return Answer.json(300, AnswerJson.found(answer, context));
+        }
+        if (only.expiresMillis() != Expiry.NEVER_MILLIS) {
+            exchange.putHeader(EXPIRES, ExpiryText.moment(only.expiresMillis()));
+        }
+        String raw = target.options().has(RequestFields.RAW)
+                ? RawForm.type(only.value())
+                : RawForm.typeOrNull(accept, only.value());
+        String etag = ETags.of(only);
+        ETagHeaders.put(exchange, etag);
+        if (ETagHeaders.isKnownToReader(exchange, etag)) {
+            return Answer.notModified();
+        }
+        if (raw != null) {
+            exchange.putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
+            exchange.putHeader(SECURITY_POLICY, SANDBOX);
+            return Answer.of(200, raw, only.value().bytes());
+        }
+        return Answer.json(AnswerJson.found(answer, context));
+    }
+
+    /** Taken for the whole, a part would replace the value (RFC 9110, section 14.5). */
+    private static void requireWhole(Exchange exchange) {
+        if (exchange.header(CONTENT_RANGE) != null) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "A PUT replaces the whole value, found the header Content-Range, which announces a part; send all"
+                            + " of the value without it");
+        }
+    }
+
+    public Future<Answer> put(Exchange exchange) {
+        Target target = target(Operation.PUT, exchange);
+        requireWhole(exchange);
+        String header = exchange.header(HttpHeaders.CONTENT_TYPE);
+        MediaType type = MediaType.parse(header);
+        Accept accept = Accept.of(exchange);
+        accept.require(MediaType.JSON_NAME);
+        exchange.requireBody();
+        Envelope envelope = header == null ? Envelope.ASSUMED : Envelope.said(type, accept);
+        return exchange.body(envelope == Envelope.NONE ? maxValue : maxJson)
+                .compose(body -> admission.pass(
+                        body.length,
+                        target.timeoutMillis(),
+                        () -> write(exchange, target, put(target, envelope, header, body))));
+    }
+
+    private Answer written(Exchange exchange, Operation operation, RequestOptions options, WriteAnswer answer) {
+        boolean returnsValue = WriteRequest.returnsValue(options);
+        if (operation == Operation.DELETE) {
+            String context = contextOf(exchange, answer.key(), answer.versioned());
+            return Answer.json(returnsValue ? AnswerJson.taken(answer, context) : AnswerJson.deleted(answer, context));
+        }
+        ETagHeaders.put(exchange, AnswerJson.etagOrNull(answer.versioned()));
+        return Answer.json(
+                AnswerJson.written(answer, contextOf(exchange, answer.key(), answer.versioned()), returnsValue));
+    }
+
+    private WriteBody put(Target target, Envelope envelope, String type, byte[] body) {
+        if (envelope == Envelope.NONE) {
+            return new WriteBody(new Value(body, type), null);
+        }
+        try {
+            byte[] json = JsonBodies.withoutMark(body);
+            return target.options().has(RequestFields.RAW) ? WriteBody.raw(json, rules) : WriteBody.put(json, rules);
+        } catch (KvorumException refusal) {
+            throw envelope.explained(refusal);
+        }
+    }
+
+    /** Any write but a put. Its body, if it has one, holds only options. */
+    public Future<Answer> writeWithoutValue(Operation operation, Exchange exchange) {
+        Target target = target(operation, exchange);
+        Accept.of(exchange).require(MediaType.JSON_NAME);
+        // As much as a put may have: a context that goes with one must go with the other.
+        return exchange.body(maxJson)
+                .compose(body -> admission.pass(
+                        body.length,
+                        target.timeoutMillis(),
+                        () -> write(exchange, target, withoutValue(operation, exchange, body))));
+    }
+
+    private static WriteBody withoutValue(Operation operation, Exchange exchange, byte[] body) {
+        if (body.length == 0) {
+            return WriteBody.withoutValue(operation, body);
+        }
+        // As in a put, curl -d says that it is a form.
+        boolean form = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE))
+                .name()
+                .equals(MediaType.FORM_NAME);
+        if (!form) {
+            JsonBodies.requireJson(exchange);
+        }
+        try {
+            return WriteBody.withoutValue(operation, JsonBodies.withoutMark(body));
+        } catch (KvorumException refusal) {
+            if (form) {
+                JsonBodies.requireJson(exchange);
+            }
+            throw refusal;
+        }
+    }
+
+    private Future<Answer> write(Exchange exchange, Target target, WriteBody body) {
+        long deadline = exchange.deadlineNanos(target.timeoutMillis());
+        RequestOptions options = target.options(exchange, body.members());
+        Future<WriteAnswer> answer = gateway.write(
+                exchange.caller(),
+                target.operation(),
+                target.key(),
+                body.value(),
+                options,
+                deadline,
+                exchange.waitMillis(deadline));
+        return (WriteRequest.needsRounds(options)
+                        ? answer.andThen(done -> showStanding(exchange, done.cause()))
+                        : answer)
+                .map(written -> written(exchange, target.operation(), options, written));
+    }
+
+    /** A failed condition is answered with the headers that a read would have had. */
+    private void showStanding(Exchange exchange, Throwable failureOrNull) {
+        if (failureOrNull instanceof KvorumException failed && failed.code() == FailureCode.PRECONDITION_FAILED) {
+            if (failed.facts().get("etag") instanceof String etag) {
+                ETagHeaders.put(exchange, etag);
+            }
+            if (failed.facts().get("context") instanceof String context) {
+                putContext(exchange, context);
+            }
+            if (failed.facts().get(Addition.RETRY_AFTER) instanceof Number seconds) {
+                exchange.putHeader(HttpHeaders.RETRY_AFTER, seconds.toString());
+            }
+        }
+    }
+
+    /** The context of an answer, which becomes a header too. */
+    private String contextOf(Exchange exchange, String key, Versioned versioned) {
+        String context = ContextToken.of(versioned).encode(key);
+        putContext(exchange, context);
+        return context;
+    }
+
+    /** Leaves out a context that is so long that clients might refuse the headers. */
+    private void putContext(Exchange exchange, String context) {
+        if (context.length() <= maxContextHeader) {
+            exchange.putHeader(CONTEXT, context);
+        }
+    }
+}

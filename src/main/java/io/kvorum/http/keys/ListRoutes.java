@@ -1,0 +1,86 @@
+package io.kvorum.http.keys;
+
+import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.ListWalk;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListJson;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.vertx.core.Future;
+import java.io.ByteArrayOutputStream;
+
+/** Lists of keys: {@code /kv}. */
+public final class ListRoutes {
+    /** Tells a backup that it is none of all keys. */
+    private static final String PARTIAL = "X-Kvorum-Partial";
+
+    private static final String BOTH = MediaType.JSON_NAME + ", " + MediaType.NDJSON_NAME;
+
+    private final Gateway gateway;
+
+    public ListRoutes(Gateway gateway) {
+        this.gateway = gateway;
+    }
+
+    /** A page as one object, or a stream of lines for who prefers that. */
+    public Future<Answer> list(Exchange exchange) {
+        RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
+        Accept accept = Accept.of(exchange);
+        float lines = accept.quality(MediaType.NDJSON_NAME);
+        float json = accept.quality(MediaType.JSON_NAME);
+        if (lines <= 0 && json <= 0) {
+            throw Accept.notAcceptable(BOTH);
+        }
+        boolean isStream = lines > json;
+        ListWalk walk = gateway.list(exchange.caller(), options);
+        if (walk.isPartial()) {
+            exchange.putHeader(PARTIAL, "true");
+        }
+        return isStream && !options.has(RequestFields.COUNT)
+                ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
+                : walk.answer(exchange::keepOpen)
+                        .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_NAME : MediaType.JSON_NAME, body));
+    }
+
+    /** A list as lines, made while they are sent. */
+    private static final class Lines {
+        private static final int PAGE_KEYS = 1_000;
+
+        private final ListWalk walk;
+        private long left;
+        private boolean isMarked;
+
+        /** @param limit the most keys, null for all */
+        Lines(ListWalk walk, Long limit) {
+            this.walk = walk;
+            this.left = limit == null ? Long.MAX_VALUE : limit;
+        }
+
+        /** Begins with the first page, so that a list which cannot begin has the status of its failure. */
+        Future<Answer> answer() {
+            return next().map(first -> Answer.stream(MediaType.NDJSON_NAME, first, this::next));
+        }
+
+        private Future<byte[]> next() {
+            return left == 0
+                    ? Future.succeededFuture()
+                    : walk.next((int) Math.min(left, PAGE_KEYS)).map(page -> page == null ? null : lines(page));
+        }
+
+        private byte[] lines(ListAnswer page) {
+            left -= page.entries().size();
+            ByteArrayOutputStream lines = new ByteArrayOutputStream();
+            if (page.incomplete() && !isMarked) {
+                isMarked = true;
+                lines.writeBytes(ListJson.incompleteLine());
+            }
+            page.entries().forEach(entry -> lines.writeBytes(ListJson.line(entry)));
+            return lines.toByteArray();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The routes that read, write and list keys. */
+package io.kvorum.http.keys;

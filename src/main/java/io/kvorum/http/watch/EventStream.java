@@ -1,0 +1,107 @@
+package io.kvorum.http.watch;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Watch;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.WatchEvent;
+import io.kvorum.request.WatchEvents;
+import io.vertx.core.Future;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * The events of one watch as the pieces of a body. It pulls more only when the socket has taken all that came before, so a slow
+ * reader falls behind in the view and not in memory. Used on one event loop.
+ */
+final class EventStream implements UnsentEvents.Reader {
+    /** Each connection has its own copy of the piece that it is sending, and shares all else. */
+    static final int PIECE_BYTES = 8 * 1024;
+
+    /** How long a reader may take for the last events. One that does not read must not hold up a node that stops. */
+    private static final long LAST_EVENTS_MILLIS = 1_000;
+
+    private final Exchange exchange;
+    private final Watch watch;
+    private final UnsentEvents unsent;
+    private final Queue<byte[]> events = new ArrayDeque<>();
+    /** Bytes of the first of the events that are sent. */
+    private int sent;
+
+    private boolean last;
+
+    EventStream(Exchange exchange, Watch watch, UnsentEvents unsent, Scheduler scheduler) {
+        this.exchange = exchange;
+        this.watch = watch;
+        this.unsent = unsent;
+        exchange.whenGone(this::close);
+        watch.ended().onSuccess(ended -> scheduler.after(LAST_EVENTS_MILLIS, this::disconnect));
+    }
+
+    /** The next piece; null after the last. */
+    Future<byte[]> next() {
+        if (!events.isEmpty()) {
+            return Future.succeededFuture(piece());
+        }
+        unsent.release(this);
+        if (last) {
+            return Future.succeededFuture();
+        }
+        return watch.next().compose(pulled -> {
+            take(pulled);
+            return next();
+        });
+    }
+
+    private void take(WatchEvents pulled) {
+        List<byte[]> encoded = unsent.hold(this, pulled.events());
+        if (encoded == null) {
+            KvorumException full = new KvorumException(
+                    FailureCode.OVERLOADED,
+                    "The events that followers have not read yet take all the memory that they may; resume the watch."
+                            + " A larger heap has room for more");
+            watch.close();
+            take(new WatchEvents(List.of(new WatchEvent.Stale(full)), true));
+            return;
+        }
+        events.addAll(encoded);
+        if (pulled.last()) {
+            last = true;
+            exchange.endsWith(Watch.failureOrNull(pulled));
+        }
+    }
+
+    private byte[] piece() {
+        if (sent == 0 && events.size() == 1 && events.peek().length <= PIECE_BYTES) {
+            return events.remove();
+        }
+        ByteArrayOutputStream piece = new ByteArrayOutputStream();
+        while (!events.isEmpty() && piece.size() < PIECE_BYTES) {
+            byte[] event = events.peek();
+            int length = Math.min(event.length - sent, PIECE_BYTES - piece.size());
+            piece.write(event, sent, length);
+            sent += length;
+            if (sent == event.length) {
+                events.remove();
+                sent = 0;
+            }
+        }
+        return piece.toByteArray();
+    }
+
+    @Override
+    public void disconnect() {
+        exchange.abort();
+        close();
+    }
+
+    private void close() {
+        last = true;
+        events.clear();
+        watch.close();
+        unsent.release(this);
+    }
+}

@@ -1,0 +1,87 @@
+package io.kvorum.http.watch;
+
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.Watch;
+import io.kvorum.gateway.WatchGateway;
+import io.kvorum.http.exchange.Accept;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.ApiHandler;
+import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.RequestKeys;
+import io.kvorum.http.keys.KeyOptions;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.RequestRules;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import java.util.Locale;
+
+/** Watches as server-sent events: {@code /kv?watch=true} and {@code /kv/:key?watch=true}. */
+public final class WatchRoutes {
+    private static final String LAST_EVENT_ID = "Last-Event-ID";
+
+    /** Has nginx pass each event on at once, also where it is set up to buffer. */
+    public static final String BUFFERING = "X-Accel-Buffering";
+
+    private static final int UNAVAILABLE = 503;
+
+    private final WatchGateway watches;
+    private final RequestRules rules;
+    private final UnsentEvents unsent;
+    private final Scheduler scheduler;
+
+    public WatchRoutes(WatchGateway watches, RequestRules rules, UnsentEvents unsent, Scheduler scheduler) {
+        this.watches = watches;
+        this.rules = rules;
+        this.unsent = unsent;
+        this.scheduler = scheduler;
+    }
+
+    /** Follows the prefix when the query asks for that, else does what the other handler does. */
+    public ApiHandler ofPrefixOr(ApiHandler other) {
+        return exchange -> isWatch(exchange) ? watch(exchange, null) : other.handle(exchange);
+    }
+
+    /** The same for the key in the path. */
+    public ApiHandler ofKeyOr(ApiHandler other) {
+        return exchange -> isWatch(exchange)
+                ? watch(exchange, RequestKeys.decode(exchange.rawKey(), rules))
+                : other.handle(exchange);
+    }
+
+    private static boolean isWatch(Exchange exchange) {
+        return exchange.hasFlag(RequestFields.WATCH);
+    }
+
+    /** Whether a refusal has to come as a {@code stale} event: an {@code EventSource} never tries again after a status of 503. */
+    public static boolean isToldAsEvent(Exchange exchange, KvorumException refusal) {
+        if (refusal.code().status() != UNAVAILABLE || !exchange.method().equals(HttpMethod.GET)) {
+            return false;
+        }
+        String accept = exchange.headerList(HttpHeaders.ACCEPT);
+        return accept != null && accept.toLowerCase(Locale.ROOT).contains(ServerSentEvents.TYPE) && isWatch(exchange);
+    }
+
+    private Future<Answer> watch(Exchange exchange, String key) {
+        RequestOptions options = KeyOptions.of(Operation.WATCH).inQuery(exchange, key);
+        Accept.of(exchange).require(ServerSentEvents.TYPE);
+        // An EventSource reconnects to the URL that it began with, so the header is the later of the two.
+        String lastId = exchange.header(LAST_EVENT_ID);
+        if (lastId != null && !lastId.isEmpty()) {
+            options = options.with(RequestFields.SINCE, lastId);
+        }
+        Watch watch = watches.open(exchange::reauthenticated, key, options);
+        exchange.beginFollowing();
+        EventStream stream = new EventStream(exchange, watch, unsent, scheduler);
+        return watch.started().map(started -> {
+            if (exchange.method().equals(HttpMethod.HEAD)) {
+                watch.close();
+            }
+            exchange.putHeader(BUFFERING, "no");
+            return Answer.stream(ServerSentEvents.TYPE, ServerSentEvents.opening(), stream::next);
+        });
+    }
+}

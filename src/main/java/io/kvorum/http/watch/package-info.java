@@ -1,0 +1,2 @@
+/** Watches as server-sent events. */
+package io.kvorum.http.watch;

@@ -1,0 +1,208 @@
+package io.kvorum.http.batch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.Bus;
+import io.kvorum.bus.CoordinatorMessages.Read;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.gateway.Admission;
+import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.Sender;
+import io.kvorum.http.ApiFixture;
+import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.MediaType;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.runtime.SystemClock;
+import io.kvorum.testing.Configs;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** How much of a batch is under way at one time. */
+class BatchAnswerTest {
+    private static final String VALUE = "x".repeat(900);
+
+    private final List<Promise<Object>> asked = new ArrayList<>();
+    private final Queue<Runnable> later = new ArrayDeque<>();
+    private final Scheduler scheduler = (delayMillis, task) -> {
+        later.add(task);
+        return () -> later.remove(task);
+    };
+    /** What bodies and large answers may take. */
+    private static final long BODY_BYTES = 1_000_000_000;
+
+    private Admission admission;
+    private boolean answering;
+
+    /** Answers when the test does, or at once. */
+    private final class Coordinator implements Bus {
+        @Override
+        @SuppressWarnings("unchecked")
+        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+            Promise<Object> answer = Promise.promise();
+            asked.add(answer);
+            if (answering) {
+                answer.complete(value(((Read) question).request().key()));
+            }
+            return (Future<A>) answer.future();
+        }
+
+        @Override
+        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    private static Object value(String key) {
+        return ApiFixture.read(key, ApiFixture.text(VALUE));
+    }
+
+    /** Reads of so many keys. */
+    private static final class Reads implements BatchSource {
+        private final int count;
+        private int taken;
+
+        Reads(int count) {
+            this.count = count;
+        }
+
+        @Override
+        public BatchItem next() {
+            return isOver() ? null : BatchItem.of(("{\"op\":\"get\",\"key\":\"k" + taken++ + "\"}").getBytes(UTF_8));
+        }
+
+        @Override
+        public boolean isOver() {
+            return taken == count;
+        }
+    }
+
+    private BatchAnswer batch(String... settings) {
+        KvorumConfig config = Configs.of(settings);
+        admission = new Admission(config.limits().inFlightRequests(), () -> BODY_BYTES).onLoop(scheduler);
+        // The batch itself.
+        admission.admit();
+        Gateway gateway =
+                new Gateway(new NodeBus(new Coordinator(), "node1"), config, new SystemClock(), scheduler, admission);
+        return new BatchAnswer(
+                transport -> gateway.batch(Sender.TRUSTED, operation -> RequestOptions.NONE, "id", transport),
+                MediaType.NDJSON_NAME);
+    }
+
+    private void runAllLater() {
+        while (!later.isEmpty()) {
+            later.remove().run();
+        }
+    }
+
+    @Test
+    void in_any_order_an_answer_waits_for_a_moment_and_not_for_a_slower_item() {
+        BatchAnswer batch = batch();
+        batch.answerInAnyOrder(scheduler);
+        Future<Answer> answer = batch.run(new Reads(3));
+        asked.get(2).complete(value("k2"));
+        assertThat(answer.isComplete()).isFalse();
+        runAllLater();
+        assertThat(new String(answer.result().parts().get(0), UTF_8))
+                .startsWith("{\"item\":3,\"status\":200,\"key\":\"k2\"")
+                .hasLineCount(1);
+
+        Future<byte[]> rest = answer.result().rest().get();
+        asked.get(1).complete(value("k1"));
+        assertThat(rest.isComplete()).isFalse();
+        asked.get(0).complete(value("k0"));
+        assertThat(new String(rest.result(), UTF_8).lines().map(line -> line.substring(0, 10)))
+                .containsExactly("{\"item\":2,", "{\"item\":1,");
+        assertThat(later).isEmpty();
+        assertThat(admission.requests()).isOne();
+    }
+
+    @Test
+    void no_more_items_begin_while_the_reader_takes_no_answers() {
+        answering = true;
+        Reads reads = new Reads(100_000);
+        Future<Answer> answer = batch().run(reads);
+        runAllLater();
+        assertThat(answer.succeeded()).isTrue();
+        assertThat(answer.result().rest()).isNotNull();
+        assertThat(reads.taken).isBetween(1_000, 5_000);
+        assertThat(admission.requests()).isOne();
+
+        long lines = lines(answer.result().parts().get(0));
+        for (byte[] piece = next(answer.result()); piece != null; piece = next(answer.result())) {
+            lines += lines(piece);
+        }
+        assertThat(lines).isEqualTo(100_000);
+    }
+
+    private byte[] next(Answer answer) {
+        Future<byte[]> piece = answer.rest().get();
+        runAllLater();
+        return piece.result();
+    }
+
+    private static long lines(byte[] piece) {
+        return new String(piece, UTF_8).lines().count();
+    }
+
+    @Test
+    void so_many_run_side_by_side_and_each_counts_as_a_request() {
+        batch().run(new Reads(1_000));
+        assertThat(asked).hasSize(256);
+        assertThat(admission.requests()).isEqualTo(256);
+        asked.get(0).complete(value("k0"));
+        assertThat(asked).hasSize(257);
+    }
+
+    @Test
+    void once_half_of_the_places_are_taken_the_items_run_one_after_the_other() {
+        BatchAnswer batch = batch("limits.inFlightRequests=4");
+        // Another request.
+        admission.admit();
+        Future<Answer> answer = batch.run(new Reads(3));
+        for (int i = 0; i < 3; i++) {
+            assertThat(asked).hasSize(i + 1);
+            asked.get(i).complete(value("k" + i));
+        }
+        assertThat(answer.succeeded()).isTrue();
+        assertThat(admission.requests()).isEqualTo(2);
+    }
+
+    @Test
+    void what_has_not_begun_never_does_when_the_client_goes_away() {
+        BatchAnswer batch = batch();
+        Future<Answer> answer = batch.run(new Reads(1_000));
+        batch.stop();
+        for (int i = 0; i < 256; i++) {
+            asked.get(i).complete(value("k" + i));
+        }
+        assertThat(asked).hasSize(256);
+        assertThat(answer.isComplete()).isTrue();
+        assertThat(admission.requests()).isOne();
+    }
+
+    @Test
+    void an_answer_that_memory_has_no_room_for_fails_alone() {
+        BatchAnswer batch = batch("limits.valueBytes=1000000");
+        admission.bodies().takeForAnswer(BODY_BYTES, true);
+        Future<Answer> answer = batch.run(new Reads(2));
+        asked.get(0).complete(ApiFixture.read("k0", ApiFixture.text("x".repeat(100_000))));
+        asked.get(1).complete(value("k1"));
+        List<String> lines =
+                new String(answer.result().parts().get(0), UTF_8).lines().toList();
+        assertThat(lines.get(0)).contains(FailureCode.OVERLOADED.code());
+        assertThat(lines.get(1)).contains(VALUE);
+        assertThat(admission.bodies().taken()).isEqualTo(BODY_BYTES);
+    }
+}

@@ -1,0 +1,94 @@
+package io.kvorum.http.health;
+
+import static io.kvorum.http.health.HealthSource.Status.STARTING;
+import static io.kvorum.http.health.HealthSource.Status.UP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.transfer.ReadGate;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ServingCheckTest {
+    private static final Member A = new Member("a", "localhost:1");
+    private static final Member B = new Member("b", "localhost:2");
+    private static final Member C = new Member("c", "localhost:3");
+
+    private final ReadGate gate = new ReadGate("a");
+    private Topology topology = Topology.initial(List.of(A, B, C));
+    private final ServingCheck check = new ServingCheck("a", gate, () -> topology);
+
+    private Object stage(String... reached) {
+        try {
+            check.require(List.of(reached));
+            return "serving";
+        } catch (KvorumException refusal) {
+            return refusal.facts().get("stage");
+        }
+    }
+
+    @Test
+    void node_serves_once_each_member_that_it_reaches_has_pinged_it() {
+        check.pinged("b", UP);
+        check.pinged(null, UP);
+        assertThat(stage("a", "b", "c")).isEqualTo("unreached");
+        check.pinged("c", UP);
+        assertThat(stage("a", "b", "c")).isEqualTo("serving");
+    }
+
+    @Test
+    void node_that_was_called_does_not_serve_before_it_reaches_a_member_itself() {
+        check.pinged("b", UP);
+        assertThat(stage("a")).isEqualTo("unreached");
+
+        topology = Topology.initial(List.of(A));
+        assertThat(stage("a")).isEqualTo("serving");
+    }
+
+    @Test
+    void dead_member_is_not_waited_for_and_changes_nothing_when_it_returns() {
+        check.pinged("b", UP);
+        assertThat(stage("a", "b")).isEqualTo("serving");
+        assertThat(stage("a", "b", "c")).isEqualTo("serving");
+        assertThat(stage("a")).isEqualTo("serving");
+    }
+
+    @Test
+    void pings_do_not_count_while_the_node_refuses_other_calls() {
+        check.pinged("b", STARTING);
+        gate.unconfirmed();
+        check.pinged("b", UP);
+        assertThat(stage("a", "b")).isEqualTo("unconfirmed");
+        gate.confirmed();
+        assertThat(stage("a", "b")).isEqualTo("unreached");
+    }
+
+    @Test
+    void joining_node_serves_without_ranges() {
+        topology = Topology.initial(List.of(B)).apply(A);
+        gate.unconfirmed();
+        check.pinged("b", UP);
+        assertThat(stage("b")).isEqualTo("serving");
+    }
+
+    @Test
+    void node_without_a_cluster_does_not_serve() {
+        topology = null;
+        assertThat(stage()).isEqualTo("no_cluster");
+        topology = Topology.NONE;
+        assertThat(stage()).isEqualTo("no_cluster");
+    }
+
+    @Test
+    void node_that_has_left_must_be_reached_anew_when_it_returns() {
+        check.pinged("b", UP);
+        assertThat(stage("a", "b")).isEqualTo("serving");
+        Topology withIt = topology;
+        topology = withIt.leave("a");
+        assertThat(stage("b")).isEqualTo("left");
+        topology = withIt;
+        assertThat(stage("a", "b")).isEqualTo("unreached");
+    }
+}
