@@ -167,7 +167,7 @@ class ArchitectureTest {
     @Test
     void a_front_loop_reads_what_the_home_loop_publishes_and_asks_for_all_else_over_the_event_bus() {
         Pattern ofHomeLoop = Pattern.compile("io\\.kvorum\\."
-                + "(node\\.(Coordinator|Home|Request|Storage)(Service|Verticle)|node\\.OwnStorage|peer\\.Peers"
+                + "(node\\.([a-z]+\\.)?((Coordinator|Home|Request|Storage)(Service|Verticle)|OwnStorage)|peer\\.Peers"
                 + "|replication\\.(Rounds|[a-z]+)|storage)\\..*");
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
                 + "|Members\\.(levels|startup)|LevelWatch\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
@@ -175,7 +175,7 @@ class ArchitectureTest {
                 + "|Paxos\\.proposer|Rounds\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
-                .haveNameMatching("io\\.kvorum\\.(node|peer)\\.(Front|HomeLoop|HomeRounds|HttpVerticle).*")
+                .haveNameMatching("io\\.kvorum\\.(node|peer)\\.([a-z]+\\.)?(Front|HomeLoop|HomeRounds|HttpVerticle).*")
                 .should()
                 .accessTargetWhere(callTo("state of the home loop", ofHomeLoop)
                         .and(DescribedPredicate.not(callTo("published for all threads", published))))
@@ -196,7 +196,7 @@ class ArchitectureTest {
         noMethods()
                 .that()
                 .areDeclaredInClassesThat()
-                .haveNameMatching("io\\.kvorum\\.node\\.\\w+(Service|Verticle)")
+                .haveNameMatching("io\\.kvorum\\.node\\..+(Service|Verticle)")
                 .should()
                 .haveRawReturnType(
                         named("a way onto their loop", Pattern.compile(".*(Scheduler|Context|Executor|Ports)")))

@@ -2,6 +2,10 @@ package io.kvorum.node;
 
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.Question;
+import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.front.FrontService;
+import io.kvorum.node.front.HomeLoop;
+import io.kvorum.node.state.NodeView;
 import io.kvorum.replication.ReplicationListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

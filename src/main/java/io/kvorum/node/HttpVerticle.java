@@ -11,6 +11,8 @@ import io.kvorum.http.HttpApi;
 import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.http.server.TlsPort;
+import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.node.state.NodeView;
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxScheduler;

@@ -3,6 +3,7 @@ package io.kvorum.node;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.bus.VertxBus;
+import io.kvorum.node.meters.StorageMeters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.concurrent.ThreadLocalRandom;

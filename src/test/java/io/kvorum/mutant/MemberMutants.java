@@ -6,7 +6,7 @@ import java.util.List;
 /** Who belongs to the cluster, and who holds what. */
 final class MemberMutants {
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
-    private static final String COORDINATOR = "node/CoordinatorService.java";
+    private static final String COORDINATOR = "node/coordinator/CoordinatorService.java";
     private static final String RENEWAL = "ports.renewActor().run();\n            departedBefore";
     private static final String BEHIND = "transfer.lost();\n                    storage.renewActor();\n";
 

@@ -58,7 +58,7 @@ final class QuorumMutants {
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("digests-not-compared", "A replica that holds anything says that it is what the asker holds.")
                     .in(
-                            "node/StorageService.java",
+                            "node/storage/StorageService.java",
                             "wanted.held() != null && wanted.held().equals(held.digest())",
                             "wanted.held() != null")
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),

@@ -18,11 +18,11 @@ final class RepairMutants {
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("transfer-page-skipped", "The cursor of a transfer leads past a page that got lost.")
                     .in(
-                            "node/StoreWalks.java",
+                            "node/storage/StoreWalks.java",
                             "Walk records = from.records().copy();",
                             "Walk records = from.records();")
                     .caughtByTest(
-                            "node.StoreWalksTest",
+                            "node.storage.StoreWalksTest",
                             "the answer with a page must get lost, and no other source have its keys"),
             Mutant.of("range-asked-for-by-an-old-list", "A page of a source that goes by another member list counts.")
                     .in("peer/Peers.java", ".compose(response -> tellsOf(asOf, response)", ".compose(response -> true")

@@ -103,7 +103,7 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "departed-node-removes-plain-write",
                             "A node that has left removes a plain write because the key has a promise.")
-                    .in("node/OwnStorage.java", "!ReservedKeys.holdsPlainWrite(", "null != (")
+                    .in("node/coordinator/OwnStorage.java", "!ReservedKeys.holdsPlainWrite(", "null != (")
                     .caughtByTest(
                             "sim.MemberSchedulesTest#node_that_left_keeps_the_only_copy_of_a_plain_write_that_a_round_has_reserved",
                             "the node must hold the only copy"));

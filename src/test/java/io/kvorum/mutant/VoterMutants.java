@@ -24,7 +24,7 @@ final class VoterMutants {
                             "a source learns the list when it is asked, unless its disk is full"),
             Mutant.of("key-received-without-promise", "A new replica receives a reserved key without its promise.")
                     .in(
-                            "node/ClusterVoters.java",
+                            "node/coordinator/ClusterVoters.java",
                             "storage.receive(records)",
                             "storage.receive(records.stream().filter(one -> one.versioned().wasWritten())"
                                     + ".map(one -> Record.of(one.key(), io.kvorum.version.Versioned.of(one.versioned().context(),"
@@ -57,7 +57,7 @@ final class VoterMutants {
                             SCHEDULES + "#node_on_an_old_copy_of_its_disk_is_a_new_voter",
                             "the range transfer mostly brings what was lost"),
             Mutant.of("old-disk-is-the-same-voter", "A node that learns that it lost data keeps its vote.")
-                    .in("node/CoordinatorService.java", "paxos.voters().lost();", "")
+                    .in("node/coordinator/CoordinatorService.java", "paxos.voters().lost();", "")
                     .caughtByTest(SCHEDULES, "the range transfer mostly brings what was lost"),
             Mutant.of(
                             "confirmed-after-one-source",

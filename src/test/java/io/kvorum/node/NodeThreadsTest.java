@@ -8,6 +8,7 @@ import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.node.meters.ClusterMeters;
 import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;

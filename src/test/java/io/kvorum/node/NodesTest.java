@@ -11,15 +11,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of whole nodes. Those of one test have a directory to themselves, and are stopped when it ends. */
-abstract class NodesTest {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+public abstract class NodesTest {
+    protected static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Where the nodes keep their data, each under its id. */
     @TempDir
     Path directory;
 
     /** None runs before the test starts it. */
-    TestNodes nodes;
+    protected TestNodes nodes;
 
     @BeforeEach
     void prepareNodes() {
@@ -36,7 +36,7 @@ abstract class NodesTest {
      *
      * @param key with a query or without
      */
-    String kv(String node, String key) {
+    protected String kv(String node, String key) {
         return nodes.url(node, "/kv/" + key);
     }
 
@@ -47,7 +47,7 @@ abstract class NodesTest {
     }
 
     /** The members that the node tells of. */
-    List<String> members(String node) {
+    protected List<String> members(String node) {
         return ids(Http.get(nodes.url(node, "/cluster/nodes")), "nodes");
     }
 

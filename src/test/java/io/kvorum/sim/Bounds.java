@@ -2,8 +2,8 @@ package io.kvorum.sim;
 
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.node.CoordinatorService;
-import io.kvorum.node.StorageService;
+import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.storage.StorageService;
 import io.kvorum.peer.Wire;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.ConflictPolicy;

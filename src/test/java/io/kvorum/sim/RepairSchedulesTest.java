@@ -3,7 +3,7 @@ package io.kvorum.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.node.ScanLimits;
+import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;

@@ -8,7 +8,7 @@ import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
-import io.kvorum.node.NodeOptions;
+import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.peer.Wire;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageException;

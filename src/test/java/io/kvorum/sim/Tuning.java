@@ -1,7 +1,7 @@
 package io.kvorum.sim;
 
-import io.kvorum.node.NodeTimers;
-import io.kvorum.node.ScanLimits;
+import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;

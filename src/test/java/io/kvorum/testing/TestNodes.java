@@ -4,7 +4,7 @@ import static io.kvorum.testing.Futures.await;
 
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.Node;
-import io.kvorum.node.NodeTimers;
+import io.kvorum.node.settings.NodeTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

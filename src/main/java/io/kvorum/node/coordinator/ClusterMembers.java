@@ -1,0 +1,295 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.ClockState;
+import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.MemberEntry;
+import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.cluster.StartingState;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.state.NodeView;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.peer.Introduction;
+import io.kvorum.peer.Peers;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.moves.Moves;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.ring.Placement;
+import io.kvorum.version.Level;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects {@link Members} to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
+final class ClusterMembers implements Members.Ports {
+    /** Operators filter their logs by these two names. */
+    private static final Logger LEVELS = LoggerFactory.getLogger("io.kvorum.node.ClusterLevels");
+
+    private static final Logger CLOCK = LoggerFactory.getLogger("io.kvorum.node.ClockWatch");
+    /** By then all that are up have said which levels they speak. */
+    private static final long LEVELS_MILLIS = 10_000;
+
+    private final KvorumConfig config;
+    private final OwnStorage storage;
+    private final NodeView view;
+    private final CoordinatorService.Ports ports;
+    private final Dependents dependents;
+    private final Members members;
+    private final Peers peers;
+    private final Introduction introduction;
+    private final boolean hasFounded;
+
+    /** What the other subsystems do when a member restarts, this node turns out to have lost data, or the level rises. */
+    record Dependents(
+            Consumer<String> restarted, Consumer<Life> behind, Supplier<Future<Void>> saveLoss, Runnable levelRisen) {}
+
+    ClusterMembers(
+            KvorumConfig config,
+            StartingState starting,
+            String address,
+            OwnStorage storage,
+            NodeView view,
+            CoordinatorService.Ports ports,
+            Dependents dependents) {
+        this.config = config;
+        this.storage = storage;
+        this.view = view;
+        this.ports = ports;
+        this.dependents = dependents;
+        this.hasFounded = starting.foundingLevel() >= Level.PROMISE_FLOOR.number();
+        Member self = new Member(config.node().id(), address);
+        members = new Members(
+                self, starting, config.cluster().vnodes(), view.readGate(), ports.clock(), ports.entropy(), this);
+        peers = new Peers(
+                ports.wire(),
+                NodeOptions.peers(
+                        config,
+                        address,
+                        new Placement(starting.quorum().n(), config.cluster().vnodes())),
+                members.membership(),
+                members.incarnations(),
+                members.levels(),
+                ports.clock(),
+                ports.scheduler()::soon,
+                ports.entropy());
+        peers.onClock(members.clocks()::hear);
+        introduction = new Introduction(config.cluster().join(), peers);
+    }
+
+    Members members() {
+        return members;
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    /** Completes when the member list is on disk and the member that the configuration names knows this node. Clients may come then. */
+    Future<Void> finishStart() {
+        ports.scheduler().after(LEVELS_MILLIS, this::reportLevels);
+        return members.finishStart().compose(saved -> introduction.first()).onSuccess(known -> members.startup()
+                .open());
+    }
+
+    /** Has this answer what other nodes and operators ask about members. */
+    void addTo(HandlerTable handlers, ReplicationPorts replication, VoterWatch voters, ClusterViews views) {
+        Membership membership = members.membership();
+        Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
+                change -> change.compose(changed -> peers.announce()).map(told -> views.current());
+        handlers.on(CoordinatorMessages.Hear.class, told -> members.incarnations()
+                        .hear(told.node(), told.life(), told.knows()))
+                .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
+                .on(
+                        CoordinatorMessages.CatchUp.class,
+                        known -> peers.catchUp(known.epoch(), known.digest(), known.senderAddress()))
+                .on(CoordinatorMessages.Learn.class, learn -> membership.learn(learn.topology()))
+                .on(CoordinatorMessages.Join.class, join -> announced.apply(admit(join, voters)))
+                .on(CoordinatorMessages.Leave.class, leave -> announced.apply(membership.leave(leave.id())))
+                .on(CoordinatorMessages.Confirm.class, confirm -> confirm(replication, voters)
+                        .map(done -> views.current()))
+                .on(CoordinatorMessages.GetCluster.class, get -> Future.succeededFuture(views.current()));
+    }
+
+    private Future<Topology> admit(CoordinatorMessages.Join join, VoterWatch voters) {
+        Membership membership = members.membership();
+        Applicant applicant = join.applicant();
+        if (applicant == null) {
+            Applicant.requireNoGrowth(
+                    membership.topology(),
+                    join.member(),
+                    membership.layout().spec().n());
+            return membership.join(join.member());
+        }
+        return membership.change(current -> {
+            VotingStatus voting = voters.status();
+            boolean canMove = members.levels().isReached(Level.PROMISE_FLOOR)
+                    && voting != null
+                    && !voting.state().equals(VotingStatus.WAITING)
+                    && current.memberIds().stream().allMatch(peers::reachable);
+            int n = membership.layout().spec().n();
+            boolean grows = applicant.makesGrow(current, n, config.quorum().isNGiven());
+            return applicant.admittedTo(current, join.member(), n, canMove, grows);
+        });
+    }
+
+    private Future<Void> hearLevels(CoordinatorMessages.HearLevels told) {
+        if (members.membership().topology().digest().equals(told.topology())) {
+            members.levels().hear(told.node(), told.levels());
+        }
+        return Future.succeededFuture();
+    }
+
+    private Future<Void> confirm(ReplicationPorts replication, VoterWatch voters) {
+        long deadlineNanos = replication.nanosIn(config.quorum().timeoutMs());
+        return members.levels()
+                .reached(Level.CONDITIONAL_WRITES, replication, deadlineNanos)
+                .compose(reached -> peers.announce())
+                .compose(told -> voters.confirm());
+    }
+
+    @Override
+    public Future<Void> save(Topology topology) {
+        return storage.save(StateFile.TOPOLOGY, topology);
+    }
+
+    @Override
+    public Future<Void> save(Lives lives) {
+        return storage.save(StateFile.LIVES, lives);
+    }
+
+    @Override
+    public Future<Void> save(Levels levels) {
+        return storage.save(StateFile.levels(levels), levels);
+    }
+
+    @Override
+    public void publish(Lives lives) {
+        view.show(lives);
+    }
+
+    @Override
+    public void publish(Levels levels) {
+        view.show(levels);
+    }
+
+    @Override
+    public Future<Void> saveLoss() {
+        return dependents.saveLoss().get().compose(saved -> forgetLoss());
+    }
+
+    @Override
+    public Future<Void> forgetLoss() {
+        return storage.forgetLoss();
+    }
+
+    @Override
+    public void renewActor() {
+        storage.renewActor();
+    }
+
+    @Override
+    public void behind(Life remembered) {
+        dependents.behind().accept(remembered);
+    }
+
+    @Override
+    public void heardOfStart(String node) {
+        peers.heardOfStart(node);
+        dependents.restarted().accept(node);
+    }
+
+    @Override
+    public Future<Void> pingAll() {
+        return peers.pingAll();
+    }
+
+    @Override
+    public boolean reachable(String member) {
+        return peers.reachable(member);
+    }
+
+    @Override
+    public void heartbeat() {
+        peers.pingAll();
+        introduction.again();
+    }
+
+    @Override
+    public void clockChanged(ClockState state) {
+        if (state.isAlarming()) {
+            CLOCK.warn("{}", ports.clock().status().detail());
+        } else {
+            CLOCK.info("The node's clock agrees with most members again");
+        }
+    }
+
+    @Override
+    public Future<Void> raise(int level) {
+        return storage.raise(level);
+    }
+
+    @Override
+    public void risen(int level) {
+        dependents.levelRisen().run();
+        for (Level known : Level.values()) {
+            if (known.number() == level) {
+                LEVELS.info("All members speak level {}, and this node uses it from now on: {}", level, known.added());
+            }
+        }
+    }
+
+    @Override
+    public Map<String, String> attributes(Levels levels) {
+        if (levels.own().uses() < Level.ATTRIBUTES.number()) {
+            return null;
+        }
+        Map<String, String> attributes = new TreeMap<>();
+        attributes.put(MemberEntry.LEVEL, Integer.toString(levels.own().speaks()));
+        attributes.put(MemberEntry.TLS, config.tls().isOn() ? "yes" : "no");
+        if (config.node().zone() != null) {
+            attributes.put(MemberEntry.ZONE, config.node().zone());
+        }
+        Topology topology = members.membership().topology();
+        Map<String, String> said = topology.attributesOf(config.node().id());
+        if (said.containsKey(MemberEntry.FIRST_ZONE)) {
+            attributes.put(MemberEntry.FIRST_ZONE, said.get(MemberEntry.FIRST_ZONE));
+        }
+        if (topology.isJoining(config.node().id())) {
+            attributes.put(MemberEntry.QUORUM, config.quorum().spec().text());
+        }
+        boolean isFounder = said.isEmpty() ? hasFounded : said.containsKey(MemberEntry.FOUNDER);
+        if (isFounder && config.node().zone() != null && Moves.mayTurnZonesOn(topology)) {
+            attributes.put(MemberEntry.FOUNDER, "yes");
+        }
+        return attributes;
+    }
+
+    /** Says who keeps the members from the level that this node speaks, if anybody does. */
+    private void reportLevels() {
+        List<String> reasons = members.levels().holdingBack();
+        if (!reasons.isEmpty()) {
+            SpokenLevels own = members.levels().levels().own();
+            LEVELS.info(
+                    "The cluster uses level {} and could use {}, but {}",
+                    own.uses(),
+                    own.speaks(),
+                    String.join("; ", reasons));
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.StatusMessages;
+import io.kvorum.cluster.ElectedLayout;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Move;
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.QuorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.peer.Peers;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.moves.MovePorts;
+import io.kvorum.replication.moves.Moves;
+import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.ring.Ring;
+import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects {@link Moves} to this node's storage, its log and the other nodes. Used on the coordinator's loop. */
+final class ClusterMoves implements MovePorts, TopologyListener {
+    private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.moves");
+
+    private final KvorumConfig config;
+    private final NodeBus bus;
+    private final OwnStorage storage;
+    private final Peers peers;
+    private final Runnable wakeVoters;
+    private ElectedLayout logged;
+
+    ClusterMoves(
+            KvorumConfig config, Topology topology, NodeBus bus, OwnStorage storage, Peers peers, Runnable wakeVoters) {
+        this.config = config;
+        this.bus = bus;
+        this.storage = storage;
+        this.peers = peers;
+        this.wakeVoters = wakeVoters;
+        this.logged = topology.layout();
+        warnOfFlags(logged.quorum());
+    }
+
+    /** Has this answer what operators ask. */
+    void addTo(HandlerTable handlers, Moves moves, ReplicationPorts ports, Supplier<ClusterView> view) {
+        // An election takes two writes to disk at each voter, and may have to wait for the one before.
+        LongSupplier deadline = () -> ports.nanosIn(
+                Math.min(5 * config.quorum().timeoutMs(), config.quorum().maxTimeoutMs() / 2));
+        handlers.on(CoordinatorMessages.SetLayout.class, set -> moves.set(
+                                set.request(), set.dryRun(), deadline.getAsLong())
+                        .compose(plan -> announce().map(plan)))
+                .on(CoordinatorMessages.CancelMove.class, cancel -> cancel(moves, deadline.getAsLong(), view));
+    }
+
+    /** A cancel competes with the switch in one election, so it may find that the change has been made instead. */
+    private Future<ClusterView> cancel(Moves moves, long deadlineNanos, Supplier<ClusterView> view) {
+        Move before = view.get().topology().layout().last();
+        return moves.cancel(deadlineNanos).compose(done -> announce()).map(told -> {
+            ClusterView after = view.get();
+            Move last = after.topology().layout().last();
+            if (!Objects.equals(last, before)) {
+                throw new KvorumException(
+                        FailureCode.MEMBER_CONFLICT,
+                        "The cancel came too late, and the change has taken effect: the cluster has switched to "
+                                + described(last) + ". To go back, ask for the old layout with kvorum cluster set");
+            }
+            return after;
+        });
+    }
+
+    @Override
+    public void changed(Topology after, Ring before, Ring now) {
+        ElectedLayout layout = after.layout();
+        if (!Objects.equals(layout.last(), logged.last())) {
+            LOG.info("The cluster has switched to {}", described(layout.last()));
+            if (!Objects.equals(layout.quorum(), logged.quorum())) {
+                warnOfFlags(layout.quorum());
+            }
+        } else if (logged.isMoving() && !logged.next().equals(layout.next())) {
+            LOG.info("The move to {} was called off", described(logged.next()));
+        }
+        if (layout.isMoving() && !layout.next().equals(logged.next())) {
+            LOG.info("The cluster moves to {}", described(layout.next()));
+        }
+        logged = layout;
+    }
+
+    private static String described(Move move) {
+        return "the members " + move.members().ids()
+                + (move.members().zones().isEmpty()
+                        ? ""
+                        : " in the zones "
+                                + new TreeSet<>(move.members().zones().values()))
+                + (move.quorum() == null ? "" : " with " + move.quorum().text());
+    }
+
+    private void warnOfFlags(QuorumSpec electedOrNull) {
+        QuorumConfig own = config.quorum();
+        boolean isGiven = own.isNGiven() || !own.spec().equals(QuorumSpec.majoritiesOf(own.n()));
+        if (electedOrNull != null && isGiven && !own.spec().equals(electedOrNull)) {
+            LOG.warn(
+                    "The configuration says {}, and the cluster has moved to {}, which this node goes by. Remove quorum.n, quorum.w and"
+                            + " quorum.r from it; kvorum cluster set changes them",
+                    own.spec().text(),
+                    electedOrNull.text());
+        }
+    }
+
+    @Override
+    public boolean reachable(String node) {
+        return peers.reachable(node);
+    }
+
+    @Override
+    public Future<NodeStatus> status(Member node) {
+        return node.id().equals(config.node().id())
+                ? bus.ask(new StatusMessages.GetStatus(), config.quorum().peerTimeoutMs())
+                : peers.ask(node, PeerCalls.STATUS, null);
+    }
+
+    @Override
+    public Future<RecordWalk.Page> walk(String cursor) {
+        return storage.walk(key -> true, cursor);
+    }
+
+    @Override
+    public Future<?> remove(Replicas.Held held) {
+        return storage.forget(held);
+    }
+
+    @Override
+    public Future<Void> persistRemovals() {
+        return storage.persistRemovals();
+    }
+
+    @Override
+    public void emptied(long records) {
+        LOG.info("This node is no replica of any key, and has dropped {} records that it held from before", records);
+    }
+
+    @Override
+    public Future<Void> announce() {
+        return peers.announce();
+    }
+
+    @Override
+    public void wakeVoters() {
+        wakeVoters.run();
+    }
+}

@@ -1,0 +1,92 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.peer.PeerReplicas;
+import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Minted;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Replicas;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import java.util.function.Function;
+
+/** Every replica of the cluster: this node's own in its storage, the others over the wire. */
+public final class ClusterReplicas implements Replicas {
+    private final String self;
+    private final OwnStorage storage;
+    private final PeerReplicas peers;
+    private final Function<String, Future<?>> settle;
+
+    /** @param settle told of a key whose copy a replica refused because of a promise */
+    public ClusterReplicas(String self, OwnStorage storage, PeerReplicas peers, Function<String, Future<?>> settle) {
+        this.settle = settle;
+        this.self = self;
+        this.storage = storage;
+        this.peers = peers;
+    }
+
+    @Override
+    public Future<Minted> mint(WriteRequest request) {
+        return storage.mint(request);
+    }
+
+    @Override
+    public Future<Void> store(String node, Record record, long deadlineNanos) {
+        return node.equals(self) ? storage.store(record) : peers.store(node, record, deadlineNanos);
+    }
+
+    @Override
+    public Future<Void> copy(String node, Record record, long deadlineNanos) {
+        return store(node, record, deadlineNanos)
+                .recover(failure -> ReplicaFailures.isReserved(failure)
+                        ? settle.apply(record.key()).transform(ended -> Future.failedFuture(failure))
+                        : Future.failedFuture(failure));
+    }
+
+    @Override
+    public Future<Record> fetch(String node, String key, Held held, long deadlineNanos) {
+        return node.equals(self) ? storage.fetch(key, deadlineNanos) : peers.fetch(node, key, held, deadlineNanos);
+    }
+
+    @Override
+    public Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
+        return storage.look(key, maxBytes, digested, deadlineNanos);
+    }
+
+    @Override
+    public Future<long[]> digests(String node, long deadlineNanos) {
+        return node.equals(self) ? storage.digests(deadlineNanos) : peers.digests(node, deadlineNanos);
+    }
+
+    @Override
+    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+        return node.equals(self) ? storage.keys(request, deadlineNanos) : peers.keys(node, request, deadlineNanos);
+    }
+
+    @Override
+    public Future<WriteAnswer> forward(String node, WriteRequest request) {
+        return peers.forward(node, request);
+    }
+
+    @Override
+    public Future<Void> repair(String node, String key, long deadlineNanos) {
+        return peers.repair(node, key, deadlineNanos);
+    }
+
+    @Override
+    public boolean admits(String node) {
+        return node.equals(self) || peers.admits(node);
+    }
+
+    @Override
+    public boolean suspects(String node) {
+        return !node.equals(self) && peers.suspects(node);
+    }
+
+    @Override
+    public void probe(String node) {
+        peers.probe(node);
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.CoordinatorMessages.MemberView;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.peer.Peers;
+import io.kvorum.port.Clock;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.moves.MoveStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** What this node shows operators of its cluster. Used on the coordinator's loop. */
+public final class ClusterViews {
+    private final KvorumConfig config;
+    private final Membership membership;
+    private final Peers peers;
+    private final Supplier<MoveStatus> move;
+    private final Clock clock;
+
+    ClusterViews(KvorumConfig config, Membership membership, Peers peers, Supplier<MoveStatus> move, Clock clock) {
+        this.move = move;
+        this.config = config;
+        this.membership = membership;
+        this.peers = peers;
+        this.clock = clock;
+    }
+
+    /** As it is now. */
+    ClusterView current() {
+        Topology topology = membership.topology();
+        return new ClusterView(
+                config.cluster().name(),
+                topology,
+                views(topology.members()),
+                views(topology.joining()),
+                membership.layout(),
+                move.get());
+    }
+
+    private List<MemberView> views(List<Member> nodes) {
+        List<MemberView> members = new ArrayList<>();
+        for (Member member : nodes) {
+            boolean self = member.id().equals(config.node().id());
+            members.add(new MemberView(
+                    member, self, peers.reachable(member.id()), self ? now() : lastContact(member.id())));
+        }
+        return members;
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.wallMillis());
+    }
+
+    /** Null when there was none since this node started. */
+    private Instant lastContact(String node) {
+        OptionalLong last = peers.lastContactNanos(node);
+        return last.isEmpty()
+                ? null
+                : now().minusMillis(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.getAsLong()));
+    }
+}

@@ -1,0 +1,164 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.config.LimitsConfig;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.peer.PeerReplicas;
+import io.kvorum.peer.Peers;
+import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.VoterCalls;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.paxos.Paxos;
+import io.kvorum.replication.paxos.RoundPorts;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
+import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
+import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
+import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Dot;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects rounds and voter lists to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
+final class ClusterVoters implements RoundPorts {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterVoters.class);
+
+    private final OwnStorage storage;
+    private final Peers peers;
+    private final Supplier<Topology> topology;
+    private final PeerReplicas replicas;
+    private final long batchBytes;
+    /** Begins each cursor. Storage numbers its walks anew with every start, so an older cursor could lead into another's walk. */
+    private final String thisStart;
+
+    ClusterVoters(Members members, OwnStorage storage, Peers peers, PeerReplicas replicas, LimitsConfig limits) {
+        this.storage = storage;
+        this.peers = peers;
+        this.replicas = replicas;
+        this.batchBytes = limits.batchBytes();
+        this.topology = members.membership()::topology;
+        this.thisStart = members.incarnations().lives().ownText() + "/";
+    }
+
+    /** Has this answer what other nodes ask. */
+    void addTo(HandlerTable handlers, Paxos paxos) {
+        VoterWatch watch = paxos.voters();
+        handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
+                .on(CoordinatorMessages.BorrowTurn.class, asked -> paxos.lendTurn(asked.key(), asked.deadlineNanos()))
+                .on(CoordinatorMessages.UsesTurn.class, asked -> Future.succeededFuture(paxos.usesTurn(asked.key())))
+                .on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
+                .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.request()))
+                .on(CoordinatorMessages.GiveReserved.class, give -> give(watch, give.pull()));
+    }
+
+    private Future<TransferPage> give(VoterWatch watch, Pull pull) {
+        String cursor = pull.cursor();
+        if (!watch.gives(pull) || (cursor != null && !cursor.startsWith(thisStart))) {
+            return Future.succeededFuture();
+        }
+        return storage.reserved(pull.keys()::contains, cursor == null ? null : cursor.substring(thisStart.length()))
+                .map(page -> page.cursor() == null
+                        ? page
+                        : new TransferPage(page.records(), thisStart + page.cursor(), 0, null))
+                .map(page -> watch.gives(pull) ? page : null);
+    }
+
+    @Override
+    public Future<List<Vote>> take(List<Step> steps) {
+        return storage.take(steps, batchBytes);
+    }
+
+    @Override
+    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
+        return replicas.vote(node, step, deadlineNanos);
+    }
+
+    @Override
+    public Future<Boolean> understands(String node, Step probe) {
+        return ask(node, PeerCalls.VOTE, List.of(probe)).otherwiseEmpty().map(Objects::nonNull);
+    }
+
+    @Override
+    public Future<Dot> mintDot(String key) {
+        return storage.mintDot(key);
+    }
+
+    @Override
+    public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
+        return replicas.forwardRead(node, key, deadlineNanos);
+    }
+
+    @Override
+    public Future<Void> borrowTurn(String node, String key, long deadlineNanos) {
+        return replicas.borrowTurn(node, key, deadlineNanos);
+    }
+
+    @Override
+    public Future<Boolean> usesTurn(String node, String key) {
+        return replicas.usesTurn(node, key);
+    }
+
+    @Override
+    public Future<Void> save(VoterState state) {
+        return storage.save(StateFile.VOTER, state);
+    }
+
+    @Override
+    public Future<Void> discardReservedKeys() {
+        LOG.info(
+                "This node is no voter any more, and the voters have all reserved keys. It removes its own copies of them");
+        return storage.discardReservedKeys();
+    }
+
+    @Override
+    public Future<Void> receive(List<Record> records) {
+        return storage.receive(records);
+    }
+
+    @Override
+    public Future<Report> exchange(String node, Report own) {
+        return ask(node, VoterCalls.REPORT, own);
+    }
+
+    @Override
+    public Future<ElectionReply> propose(ElectionRequest request) {
+        return ask(request.to().id(), VoterCalls.ELECT, request);
+    }
+
+    @Override
+    public Future<TransferPage> pull(Pull pull) {
+        return ask(pull.from().id(), VoterCalls.RESERVED, pull);
+    }
+
+    /** At its last known address. A voter list may name a node before the member list here does. */
+    private <Q, A> Future<A> ask(String node, PeerCall<Q, A> call, Q question) {
+        return topology.get()
+                .lastKnown(node)
+                .map(member -> peers.ask(member, call, question))
+                .orElseGet(Future::succeededFuture);
+    }
+
+    @Override
+    public void changed(VoterLists lists) {
+        LOG.info("The voters of list {} are {}", lists.name(), lists.inForce().ids());
+    }
+
+    @Override
+    public void stalled(String reason) {
+        LOG.warn("Conditional writes are refused. {}", reason);
+    }
+}

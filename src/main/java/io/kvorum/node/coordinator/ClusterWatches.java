@@ -1,0 +1,99 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.peer.PeerReplicas;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicaObserver;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.watch.JournalMessages.Reply;
+import io.kvorum.replication.watch.JournalMessages.Request;
+import io.kvorum.replication.watch.WatchPorts;
+import io.kvorum.replication.watch.Watches;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.version.Level;
+import io.vertx.core.Future;
+import java.util.function.Supplier;
+
+/** Connects {@link Watches} with the cluster, and answers the questions about them. Used on the coordinator's loop. */
+final class ClusterWatches implements WatchPorts {
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Host host;
+    private final long journalBytes;
+    private final Watches watches;
+
+    /** The parts of the node that watches use. */
+    record Host(
+            Members members,
+            Coordinator coordinator,
+            OwnStorage storage,
+            PeerReplicas peers,
+            Supplier<Layout> layout) {}
+
+    /** @param maxBytes of heap for the views; the journal takes up to half as much again */
+    ClusterWatches(ReplicationSettings settings, ReplicationPorts ports, Host host, long maxBytes) {
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        this.journalBytes = maxBytes / 2;
+        this.watches = new Watches(settings, ports, this, maxBytes);
+    }
+
+    Watches watches() {
+        return watches;
+    }
+
+    void addTo(HandlerTable matters) {
+        matters.on(CoordinatorMessages.Follow.class, this::follow)
+                .on(CoordinatorMessages.NextEvents.class, next -> watches.next(next.follower()))
+                .on(CoordinatorMessages.Unfollow.class, this::unfollow)
+                .on(CoordinatorMessages.MarkNow.class, mark -> watches.markNow())
+                .on(CoordinatorMessages.AskJournal.class, ask -> ownJournal(ask.request(), ask.deadlineNanos()));
+    }
+
+    private Future<Long> follow(CoordinatorMessages.Follow follow) {
+        host.members().startup().requireOpen();
+        return host.members()
+                .levels()
+                .reachedOrNotReady(Level.PROMISE_FLOOR, ports, ports.nanosIn(settings.peerTimeoutMillis()))
+                .map(reached -> watches.follow(follow.request()));
+    }
+
+    private Future<Void> unfollow(CoordinatorMessages.Unfollow unfollow) {
+        watches.unfollow(unfollow.follower());
+        return Future.succeededFuture();
+    }
+
+    private Future<Reply> ownJournal(Request request, long deadlineNanos) {
+        return host.storage().askJournal(request, journalBytes, deadlineNanos);
+    }
+
+    @Override
+    public Layout layout() {
+        return host.layout().get();
+    }
+
+    @Override
+    public Future<Reply> ask(String node, Request request, long timeoutMillis) {
+        return node.equals(settings.self())
+                ? ownJournal(request, ports.nanosIn(timeoutMillis))
+                : host.peers().askJournal(node, request, timeoutMillis);
+    }
+
+    @Override
+    public Future<ReadAnswer> read(String key, ReplicaObserver observer) {
+        return requireTime().compose(known -> host.coordinator().readMonotonically(key, observer));
+    }
+
+    @Override
+    public Future<Void> requireTime() {
+        return Coordinator.guarded(() -> host.members().clocks().onceCompared(() -> {
+            host.members().clocks().requireTime();
+            return Future.succeededFuture();
+        }));
+    }
+}

@@ -1,0 +1,262 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.StartingState;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.node.state.NodeView;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.peer.PeerReplicas;
+import io.kvorum.peer.Peers;
+import io.kvorum.peer.Wire;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Scheduler;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.Hints;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationListener;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Subsystem;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.moves.Moves;
+import io.kvorum.replication.paxos.Paxos;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.repair.Repair;
+import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.transfer.TransferListener;
+import io.kvorum.replication.watch.Watches;
+import io.kvorum.ring.Placement;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Connects the subsystems of {@code replication} with the coordinator, and answers {@link CoordinatorMessages}. Used on one loop. */
+public final class CoordinatorService {
+    private final NodeView view;
+    private final Scheduler scheduler;
+    private final OwnStorage storage;
+    private final ClusterMembers cluster;
+    private final RangeTransfer transfer;
+    private final Moves moves;
+    private final ClusterViews views;
+    private final Paxos paxos;
+    private final Repair repair;
+    private final Coordinator coordinator;
+    private final RequestService requests;
+    private final ClusterWatches watches;
+    private final HandlerTable matters = new HandlerTable("The coordinator");
+    private final List<Subsystem> subsystems;
+    private Scheduler.Cancellable nextTick = () -> {};
+
+    /**
+     * The world as the coordinator sees it.
+     *
+     * @param bus leads to this node's storage
+     * @param wire leads to the other nodes
+     * @param readBytes what reads of large records may take of the heap at present
+     * @param busy when this loop defers calls
+     */
+    public record Ports(
+            NodeBus bus,
+            Wire wire,
+            Scheduler scheduler,
+            ClusterClock clock,
+            Entropy entropy,
+            LongSupplier readBytes,
+            BusyThresholds busy) {}
+
+    /** Who is told of what happens inside. */
+    public record Listeners(ReplicationListener replication, TransferListener transfer) {}
+
+    /** Wires a node that advertises this address; nothing is sent before {@link #start}. */
+    public CoordinatorService(
+            KvorumConfig config,
+            StartingState starting,
+            String address,
+            NodeView view,
+            Ports ports,
+            Listeners listeners) {
+        this.view = view;
+        scheduler = ports.scheduler();
+        storage = new OwnStorage(ports.bus(), view.readGate(), ports.clock());
+        ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());
+        cluster = new ClusterMembers(config, starting, address, storage, view, ports, dependents(listeners));
+        Members members = cluster.members();
+        PeerReplicas others = new PeerReplicas(peers(), ports.clock());
+        Replicas replicas = new ClusterReplicas(settings.self(), storage, others, key -> repair().settle(key));
+        ReplicationPorts replication =
+                new ReplicationPorts(replicas, ports.clock(), scheduler, listeners.replication());
+        Backoff backoff = NodeOptions.peerRetries(ports.entropy());
+        Hints hints = (node, record) -> repair().redelivery().add(node, record);
+        LargeReads largeReads = new LargeReads(settings.readBytes());
+
+        RangeTransfer.Ports pulls = transferPorts(backoff, listeners);
+        transfer = new RangeTransfer(settings, starting.quorum(), starting.settled(), view.readGate(), pulls);
+        ClusterVoters voters = new ClusterVoters(members, storage, peers(), others, config.limits());
+        ClusterMoves movePorts =
+                new ClusterMoves(config, starting.topology(), ports.bus(), storage, peers(), () -> paxos().voters()
+                        .advance());
+        moves = new Moves(
+                new Moves.Host(settings.self(), config.quorum().isNGiven(), members, transfer, pulls),
+                movePorts,
+                replication);
+        views = new ClusterViews(config, members.membership(), peers(), moves::status, ports.clock());
+        Placement placement =
+                new Placement(starting.quorum().n(), config.cluster().vnodes());
+        VoterWatch.Host voter = new VoterWatch.Host(settings, placement, members, moves, scheduler, ports.entropy());
+        paxos = new Paxos(voter, starting.voter(), replication, voters, view::layout, hints, largeReads);
+        coordinator = new Coordinator(settings, replication, view::layout, hints, paxos.proposer(), largeReads);
+        Repair.Host host = new Repair.Host(
+                members, transfer, paxos, coordinator, storage, peers(), bucketDigests(settings.self()));
+        repair = new Repair(settings, replication, host, backoff);
+        requests = new RequestService(coordinator, paxos.proposer(), members, storage, replication);
+        ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
+        watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
+        subsystems = List.of(transfer, members, repair, moves, paxos, watches());
+        listenTo(members, movePorts);
+
+        cluster.addTo(matters, replication, paxos.voters(), views);
+        movePorts.addTo(matters, moves, replication, views::current);
+        voters.addTo(matters, paxos);
+        watches.addTo(matters);
+        new HomeService(paxos.proposer(), repair, peers(), storage).addTo(matters);
+        new ExplainService(settings, replication, members.membership(), others, repair.redelivery(), largeReads)
+                .addTo(matters);
+        matters.on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
+                .on(CoordinatorMessages.PurgeReserved.class, purge -> repair.purge(purge.request()))
+                .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
+                .on(CoordinatorMessages.ListKeys.class, requests::list)
+                .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
+    }
+
+    /** In this order they hear of a change. */
+    private void listenTo(Members members, TopologyListener log) {
+        Membership membership = members.membership();
+        List.of(peers(), members.clocks(), members.local(), transfer, members.incarnations(), members.levels())
+                .forEach(membership::addListener);
+        repair.listeners().forEach(membership::addListener);
+        // After the transfer: whoever knows the new topology must find the read gate in step with it.
+        membership.addListener((after, before, now) -> view.show(after, membership.layout()));
+        membership.addListener(watches());
+        membership.addListener(log);
+        membership.addListener(moves);
+        membership.addListener(paxos);
+    }
+
+    private ClusterMembers.Dependents dependents(Listeners listeners) {
+        return new ClusterMembers.Dependents(
+                // A member that restarts may have lost what was not on disk yet, and others may have that.
+                node -> repair.antiEntropy().missed(node),
+                remembered -> {
+                    // The others hold what this node has lost, its own dots among it.
+                    listeners.transfer().behind(remembered);
+                    paxos.voters().lost();
+                    moves.lost();
+                    transfer.lost();
+                    storage.renewActor();
+                },
+                () -> transfer.save().compose(saved -> paxos.voters().saveLoss()),
+                () -> paxos.voters().advance());
+    }
+
+    private BucketDigests.Source bucketDigests(String self) {
+        return (node, request) -> node.equals(self)
+                ? storage.bucketDigests(request)
+                : view.topology()
+                        .find(node)
+                        .map(member -> peers().ask(member, PeerCalls.BUCKET_DIGESTS, request))
+                        .orElseGet(() -> Future.failedFuture("Node " + node + " is no member any more"));
+    }
+
+    private RangeTransfer.Ports transferPorts(Backoff backoff, Listeners listeners) {
+        return new RangeTransfer.Ports(
+                settled -> storage.save(StateFile.SETTLED, settled),
+                peers()::transfer,
+                records -> repair.receive(records),
+                storage::renewActor,
+                scheduler,
+                backoff,
+                listeners.transfer());
+    }
+
+    /** Completes when the node takes clients' requests; fails when the member that it joins through refuses it. */
+    public Future<Void> start(NodeTimers timers) {
+        Membership membership = members().membership();
+        subsystems.forEach(subsystem -> subsystem.start(membership.topology(), membership.ring()));
+        view.show(membership.topology(), membership.layout());
+        tickLater(timers.tickMillis());
+        return cluster.finishStart();
+    }
+
+    private void tickLater(long millis) {
+        nextTick = scheduler.after(millis, () -> {
+            subsystems.forEach(Subsystem::tick);
+            tickLater(millis);
+        });
+    }
+
+    /** Begins nothing new. */
+    public void stop() {
+        nextTick.cancel();
+        subsystems.forEach(Subsystem::stop);
+    }
+
+    /** Answers clients' reads and writes. */
+    public <A> Future<A> request(Question<A> question) {
+        return requests.handle(question);
+    }
+
+    /** Answers those of {@link CoordinatorMessages} that are matters of the node. Other parts of the node add their own. */
+    public HandlerTable matters() {
+        return matters;
+    }
+
+    public OwnStorage storage() {
+        return storage;
+    }
+
+    public Members members() {
+        return cluster.members();
+    }
+
+    public Peers peers() {
+        return cluster.peers();
+    }
+
+    public Paxos paxos() {
+        return paxos;
+    }
+
+    public Moves moves() {
+        return moves;
+    }
+
+    public ClusterViews views() {
+        return views;
+    }
+
+    public Repair repair() {
+        return repair;
+    }
+
+    public Watches watches() {
+        return watches.watches();
+    }
+
+    public Coordinator coordinator() {
+        return coordinator;
+    }
+}

@@ -1,0 +1,33 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.peer.Peers;
+import io.kvorum.replication.Rounds;
+import io.kvorum.replication.repair.Repair;
+import io.vertx.core.Future;
+
+/** Answers {@link FrontMessages}. Used on the home loop. */
+record HomeService(Rounds rounds, Repair repair, Peers peers, OwnStorage storage) {
+    void addTo(HandlerTable matters) {
+        matters.on(FrontMessages.WriteByRound.class, write -> rounds.write(write.request(), write.replicas()))
+                .on(FrontMessages.FinishByRound.class, write -> rounds.finish(write.request(), write.sent()))
+                .on(FrontMessages.ReadByRound.class, read -> rounds.read(read.key(), read.deadlineNanos()))
+                .on(FrontMessages.ReadReserved.class, read -> rounds.readReserved(read.key(), read.deadlineNanos()))
+                .on(FrontMessages.Settle.class, settle -> repair.settle(settle.key())
+                        .mapEmpty())
+                .on(FrontMessages.AddHint.class, this::addHint)
+                .on(FrontMessages.AwaitActor.class, await -> storage.renewed())
+                .on(FrontMessages.Observe.class, this::observe)
+                .on(FrontMessages.AwaitLearnt.class, await -> peers.learnt(await.address(), await.reply()));
+    }
+
+    private Future<Void> addHint(FrontMessages.AddHint hint) {
+        repair.redelivery().add(hint.node(), hint.record());
+        return Future.succeededFuture();
+    }
+
+    private Future<Void> observe(FrontMessages.Observe news) {
+        peers.observe(news.address(), news.reply());
+        return Future.succeededFuture();
+    }
+}

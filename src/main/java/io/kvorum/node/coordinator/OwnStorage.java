@@ -1,0 +1,372 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.port.Clock;
+import io.kvorum.quorum.Step;
+import io.kvorum.quorum.Vote;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Minted;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.repair.RepairStorage;
+import io.kvorum.replication.repair.ReservedPurgeRequest;
+import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.replication.watch.JournalMessages;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.storage.Appended;
+import io.kvorum.storage.table.Ended;
+import io.kvorum.version.Dot;
+import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordCodec;
+import io.kvorum.version.ReservedKeys;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The coordinator's only way to this node's storage: for reads, writes, merges, walks and small files. The storage may be on
+ * another loop, and nothing here relies on the order in which it takes questions. Used on the coordinator's loop.
+ */
+public final class OwnStorage implements RepairStorage {
+    /** Storage answers or fails by itself; these only bound the wait should its loop be stuck. */
+    private static final long RECORDS_TIMEOUT_MILLIS = 30_000;
+
+    private static final long TIMEOUT_MILLIS = 10_000;
+
+    private final NodeBus bus;
+    private final ReadGate readGate;
+    private final Clock clock;
+    /** That of the home loop, which alone changes the actor. */
+    private final OwnStorage ofHome;
+
+    private final Supplier<Future<Void>> whenRenewed;
+    /** A change of the actor that the storage has not confirmed; else null. */
+    private volatile Future<Void> renewal;
+
+    /** @param readGate which keys this node may answer reads of */
+    OwnStorage(NodeBus bus, ReadGate readGate, Clock clock) {
+        this.bus = bus;
+        this.readGate = readGate;
+        this.clock = clock;
+        this.ofHome = this;
+        this.whenRenewed = this::renewed;
+    }
+
+    private OwnStorage(OwnStorage ofHome, NodeBus bus) {
+        this.bus = bus;
+        this.readGate = ofHome.readGate;
+        this.clock = ofHome.clock;
+        this.ofHome = ofHome;
+        this.whenRenewed = () -> ask(new FrontMessages.AwaitActor());
+    }
+
+    /** The way of a front loop, whose writes wait for this one's changes of the actor. */
+    public OwnStorage onFrontLoop(NodeBus busOfFront) {
+        return new OwnStorage(this, busOfFront);
+    }
+
+    private <A> Future<A> ask(Question<A> question) {
+        return bus.ask(question, TIMEOUT_MILLIS);
+    }
+
+    private long remaining(long deadlineNanos) {
+        return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime()));
+    }
+
+    /** See {@link Replicas#mint}. */
+    Future<Minted> mint(WriteRequest request) {
+        return ofHome.renewal == null ? minted(request) : whenRenewed.get().compose(done -> minted(request));
+    }
+
+    private Future<Minted> minted(WriteRequest request) {
+        return bus.ask(toMint(request), remaining(request.deadlineNanos()))
+                .map(appended -> new Minted(
+                        appended.record(),
+                        appended.record().versioned().maxTimestamp(),
+                        bus.ask(
+                                        new StorageMessages.AwaitDurable(request.key(), appended.sequence()),
+                                        RECORDS_TIMEOUT_MILLIS)
+                                .recover(OwnStorage::ofAppended)));
+    }
+
+    private static Question<Appended> toMint(WriteRequest request) {
+        return request.repeated() == null
+                ? new StorageMessages.Write(
+                        request.key(), request.value(), request.context(), request.attributes(), request.expiry())
+                : new StorageMessages.ChangeEnd(
+                        request.key(),
+                        request.value(),
+                        request.attributes(),
+                        request.repeated(),
+                        request.context(),
+                        request.expiry());
+    }
+
+    /** A storage that stops still commits what was appended, although it tells nobody any more. */
+    private static Future<Void> ofAppended(Throwable failure) {
+        return Future.failedFuture(
+                failure instanceof KvorumException known && known.code() == FailureCode.NOT_READY
+                        ? new KvorumException(
+                                FailureCode.OUTCOME_UNKNOWN, "The node stopped while the write was on its way")
+                        : failure);
+    }
+
+    /** A dot for a write that a round makes. */
+    Future<Dot> mintDot(String key) {
+        StorageMessages.MintDot mint = new StorageMessages.MintDot(key);
+        return renewal == null ? ask(mint) : renewed().compose(done -> ask(mint));
+    }
+
+    /** See {@link StorageMessages.TakeSteps}. */
+    Future<List<Vote>> take(List<Step> steps, long maxBytes) {
+        // The voter list stays until a combined step has ended, so the wait for one must not end before the step does.
+        long timeoutMillis = steps.stream().anyMatch(Step::isCombined) ? Integer.MAX_VALUE : RECORDS_TIMEOUT_MILLIS;
+        return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), timeoutMillis);
+    }
+
+    /** Has the storage mint under another actor. No write is minted before that has taken effect. */
+    Future<Void> renewActor() {
+        Future<Void> asked = ask(new StorageMessages.RenewActor());
+        renewal = asked;
+        asked.onSuccess(done -> {
+            if (renewal == asked) {
+                renewal = null;
+            }
+        });
+        return asked;
+    }
+
+    /** Completes when the last change of the actor has taken effect; one that failed is tried again. */
+    Future<Void> renewed() {
+        if (renewal == null) {
+            return Future.succeededFuture();
+        }
+        return renewal.failed() ? renewActor() : renewal;
+    }
+
+    /** Merges the record into this node's state; completes when it is on disk. */
+    Future<Void> store(Record record) {
+        return bus.ask(new StorageMessages.Merge(List.of(record)), RECORDS_TIMEOUT_MILLIS)
+                .compose(OwnStorage::allMerged);
+    }
+
+    private static Future<Void> allMerged(StorageMessages.MergeResults merged) {
+        for (KvorumException refusal : merged.failures()) {
+            if (refusal != null) {
+                return Future.failedFuture(refusal);
+            }
+        }
+        return Future.succeededFuture();
+    }
+
+    /** Reads this node's state of a key; fails while it may not answer reads of that. */
+    Future<Record> fetch(String key, long deadlineNanos) {
+        KvorumException refusal = readGate.refusal(key);
+        if (refusal != null) {
+            return Future.failedFuture(refusal);
+        }
+        return bus.ask(StorageMessages.Fetch.of(key), remaining(deadlineNanos))
+                .map(fetched -> fetched.found().get(0).record());
+    }
+
+    /** See {@link Replicas#look}. */
+    Future<Replicas.Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
+        if (readGate.refusal(key) != null) {
+            return Future.succeededFuture(Replicas.Look.UNKNOWN);
+        }
+        return bus.ask(new StorageMessages.Look(key, maxBytes, digested), remaining(deadlineNanos))
+                .map(looked ->
+                        new Replicas.Look(looked.heldBack() == 0, looked.record(), looked.digest(), looked.heldBack()));
+    }
+
+    /** See {@link Replicas#digests}. */
+    Future<long[]> digests(long deadlineNanos) {
+        return bus.ask(new StorageMessages.GetDigests(), remaining(deadlineNanos));
+    }
+
+    /** Fails while this node is receiving some of the keys: the scan would be wasted, since no record of them can be fetched. */
+    Future<BucketDigests> bucketDigests(BucketDigests.Request request) {
+        KeyRanges held = readGate.isConfirmed() ? readGate.held().ranges() : KeyRanges.NONE;
+        if (held != null
+                && request.buckets() != null
+                && !request.buckets().ranges().minus(held).isEmpty()) {
+            return Future.failedFuture(
+                    new KvorumException(FailureCode.UNAVAILABLE, "The node is still receiving these key ranges"));
+        }
+        return ask(new StorageMessages.ScanBuckets(request));
+    }
+
+    /** Lists this node's keys; fails while it may answer reads of none. */
+    Future<HeldKeys> keys(KeysRequest request, long deadlineNanos) {
+        // Asked before the keys are: what arrives meanwhile makes it no less true.
+        ReadGate.Held held;
+        try {
+            held = readGate.held();
+        } catch (KvorumException refusal) {
+            return Future.failedFuture(refusal);
+        }
+        return bus.ask(new StorageMessages.ListKeys(request), remaining(deadlineNanos))
+                .map(page -> new HeldKeys(page, held.among(), held.ranges()));
+    }
+
+    /** Asks this node's journal; fails while the node may answer reads of no key. */
+    Future<JournalMessages.Reply> askJournal(JournalMessages.Request request, long maxBytes, long deadlineNanos) {
+        return Coordinator.guarded(() -> {
+            ReadGate.Held held = readGate.held();
+            String ranges = held.ranges() == null ? null : held.ranges().toString();
+            return bus.ask(
+                            new StorageMessages.AskJournal(request, held.generation(), maxBytes),
+                            remaining(deadlineNanos))
+                    // The answer must name the journal and the keys of one moment.
+                    .compose(reply -> readGate.held().equals(held)
+                            ? Future.succeededFuture(new JournalMessages.Reply(reply.journal(), ranges, reply.answer()))
+                            : askJournal(request, maxBytes, deadlineNanos));
+        });
+    }
+
+    /** Completes when the file is on disk. */
+    <T> Future<Void> save(StateFile<T> file, T value) {
+        return ask(new StorageMessages.SaveFile(file.name(), file.encoder().apply(value)));
+    }
+
+    Future<Void> raise(int level) {
+        return ask(new StorageMessages.RaiseLevel(level));
+    }
+
+    Future<Void> forgetLoss() {
+        return ask(new StorageMessages.ForgetLoss());
+    }
+
+    @Override
+    public Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor) {
+        return page(new StorageMessages.NextSlice(wanted, 0, true, cursor));
+    }
+
+    @Override
+    public RecordWalk tombstones(long deletedBefore) {
+        return (wanted, cursor) -> page(new StorageMessages.NextSlice(wanted, deletedBefore, true, cursor));
+    }
+
+    @Override
+    public RecordWalk ended(long untilMillis) {
+        return ended(Ended.RECORDS, untilMillis);
+    }
+
+    @Override
+    public RecordWalk unusedReservedKeys(long sinceMillis) {
+        return ended(Ended.RESERVED_KEYS, sinceMillis);
+    }
+
+    private RecordWalk ended(Ended kind, long untilMillis) {
+        return (wanted, cursor) -> page(new StorageMessages.NextEnded(kind, untilMillis, cursor));
+    }
+
+    private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
+        return ask(next).compose(slice -> {
+            try {
+                List<Replicas.Held> records = new ArrayList<>(slice.lines().size());
+                for (int i = 0; i < slice.lines().size(); i++) {
+                    Record record = RecordCodec.decode(slice.lines().get(i));
+                    records.add(new Replicas.Held(record, slice.digests().get(i)));
+                }
+                return Future.succeededFuture(new RecordWalk.Page(records, slice.cursor()));
+            } catch (MalformedRecordException e) {
+                return Future.failedFuture(e);
+            }
+        });
+    }
+
+    /** A page of the records that have a promise; the cursor of the first is null. */
+    Future<TransferPage> reserved(Predicate<String> wanted, String cursor) {
+        return ask(new StorageMessages.NextReserved(wanted, false, cursor)).compose(slice -> {
+            try {
+                List<Record> records = new ArrayList<>(slice.lines().size());
+                for (byte[] line : slice.lines()) {
+                    records.add(RecordCodec.decode(line));
+                }
+                return Future.succeededFuture(
+                        new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE));
+            } catch (MalformedRecordException e) {
+                return Future.failedFuture(e);
+            }
+        });
+    }
+
+    @Override
+    public Future<Boolean> remove(Replicas.Held held) {
+        return ask(new StorageMessages.Remove(held.record().key(), held.digest()));
+    }
+
+    @Override
+    public Future<Boolean> forget(Replicas.Held held) {
+        return ask(new StorageMessages.Forget(held.record().key(), held.digest()));
+    }
+
+    @Override
+    public Future<List<Boolean>> purge(PurgeRequest request) {
+        return ask(new StorageMessages.Purge(request));
+    }
+
+    @Override
+    public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
+        return ask(new StorageMessages.PurgeReserved(request));
+    }
+
+    @Override
+    public Future<String> dropExpiredValues(long untilMillis, String from) {
+        return ask(new StorageMessages.DropExpiredValues(untilMillis, from));
+    }
+
+    /** Removes the reserved keys, but for plain writes; completes when no crash can bring them back. */
+    Future<Void> discardReservedKeys() {
+        Promise<Void> removed = Promise.promise();
+        discardReservedKeys(null, removed);
+        return removed.future().compose(all -> persistRemovals());
+    }
+
+    /** Completes when no crash can bring back the records that were removed. */
+    Future<Void> persistRemovals() {
+        return bus.ask(new StorageMessages.PersistRemovals(), RECORDS_TIMEOUT_MILLIS);
+    }
+
+    private void discardReservedKeys(String cursor, Promise<Void> removed) {
+        page(new StorageMessages.NextReserved(key -> true, true, cursor))
+                .compose(page -> Future.all(page.records().stream()
+                                .filter(held -> !ReservedKeys.holdsPlainWrite(
+                                        held.record().versioned()))
+                                .map(this::forget)
+                                .toList())
+                        .map(page))
+                .onComplete((page, failure) -> {
+                    if (failure != null || page.cursor() == null) {
+                        removed.complete(null, failure);
+                    } else {
+                        discardReservedKeys(page.cursor(), removed);
+                    }
+                });
+    }
+
+    @Override
+    public Future<Void> receive(List<Record> records) {
+        if (records.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return ask(new StorageMessages.Receive(records)).compose(OwnStorage::allMerged);
+    }
+}

@@ -1,0 +1,162 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.bus.Question;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.ReplicaObserver;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.members.ClockWatch;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.members.StartupGate;
+import io.kvorum.replication.paxos.Proposer;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListRequest;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Level;
+import io.kvorum.version.Sibling;
+import io.vertx.core.Future;
+import java.util.function.Supplier;
+
+/**
+ * Answers the reads and writes among {@link CoordinatorMessages}. It has no state of its own and is handed all that it shares
+ * with others, so that a node may have one on each loop that takes requests.
+ */
+final class RequestService {
+    private final Coordinator coordinator;
+    private final Proposer proposer;
+    private final StartupGate startup;
+    private final LevelWatch levels;
+    private final ClockWatch clocks;
+    private final OwnStorage storage;
+    private final ReplicationPorts ports;
+    private final HandlerTable handlers = new HandlerTable("The coordinator of requests")
+            .on(CoordinatorMessages.Read.class, this::read)
+            .on(CoordinatorMessages.ForwardedRead.class, this::readForwarded)
+            .on(CoordinatorMessages.RepairKey.class, this::repair)
+            .on(CoordinatorMessages.Write.class, this::write);
+
+    /** @param ports the time that requests may take */
+    RequestService(
+            Coordinator coordinator, Proposer proposer, Members members, OwnStorage storage, ReplicationPorts ports) {
+        this.coordinator = coordinator;
+        this.proposer = proposer;
+        this.startup = members.startup();
+        this.levels = members.levels();
+        this.clocks = members.clocks();
+        this.storage = storage;
+        this.ports = ports;
+    }
+
+    <A> Future<A> handle(Question<A> question) {
+        return handlers.answer(question);
+    }
+
+    /** A request that needs no more than all members know takes no detour. */
+    private <T> Future<T> onceKnown(Level level, long deadlineNanos, Supplier<Future<T>> work) {
+        return levels.isReached(level)
+                ? clocks.onceCompared(work)
+                : levels.reached(level, ports, deadlineNanos).compose(reached -> clocks.onceCompared(work));
+    }
+
+    private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
+        startup.requireOpen();
+        ReadRequest request = read.request();
+        Level needed = request.isLinearizable()
+                ? Level.CONDITIONAL_WRITES
+                : request.options().level();
+        return onceKnown(needed, request.deadlineNanos(), () -> read(request));
+    }
+
+    private Future<ReadAnswer> read(ReadRequest request) {
+        if (request.isLinearizable()) {
+            clocks.requireTime();
+            return coordinator.read(request);
+        }
+        // The read may be the first call that a member answers, before any ping has brought its clock.
+        return coordinator
+                .read(request)
+                .compose(answer -> dependsOnTime(answer) && clocks.isComparisonDue()
+                        ? clocks.onceCompared(() -> coordinator.read(request)).map(this::checked)
+                        : Future.succeededFuture(checked(answer)));
+    }
+
+    private ReadAnswer checked(ReadAnswer answer) {
+        if (dependsOnTime(answer)) {
+            clocks.requireTime();
+        }
+        return answer;
+    }
+
+    /** In an answer, a value that has ended looks like a tombstone. */
+    private static boolean dependsOnTime(ReadAnswer answer) {
+        for (Sibling sibling : answer.versioned().siblings()) {
+            if (sibling.isTombstone() || sibling.expiresMillis() != Expiry.NEVER_MILLIS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Future<ReadAnswer> readForwarded(CoordinatorMessages.ForwardedRead read) {
+        startup.requireOpen();
+        return clocks.onceCompared(() -> {
+            clocks.requireTime();
+            return proposer.readForwarded(read.key(), read.deadlineNanos());
+        });
+    }
+
+    private Future<Void> repair(CoordinatorMessages.RepairKey repair) {
+        startup.requireOpen();
+        return clocks.onceCompared(() -> coordinator
+                .readMonotonically(repair.key(), ReplicaObserver.NONE)
+                .mapEmpty());
+    }
+
+    private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
+        startup.requireOpen();
+        WriteRequest request = write.request();
+        // Who forwards a write has asked already, and may have heard sooner that the level rose.
+        Level needed = request.forwarded() ? Level.RELEASED : request.level();
+        return onceKnown(
+                needed,
+                request.deadlineNanos(),
+                () -> startup.isOver()
+                        ? write(request)
+                        : startup.acquainted().compose(known -> clocks.onceCompared(() -> write(request))));
+    }
+
+    private Future<WriteAnswer> write(WriteRequest request) {
+        boolean ends = request.expiry() != null && !request.expiry().equals(Expiry.NEVER);
+        if (ends || request.dependsOnValue() || request.isConditional()) {
+            clocks.requireTime();
+        }
+        clocks.requireNotAhead();
+        return coordinator.write(request);
+    }
+
+    Future<ListAnswer> list(CoordinatorMessages.ListKeys list) {
+        startup.requireOpen();
+        ListRequest request = list.request();
+        Level needed = request.directory() == null ? Level.LISTS_AND_EXPIRY : RequestFields.DELIMITER.since();
+        return onceKnown(needed, request.deadlineNanos(), () -> {
+            clocks.requireTime();
+            return coordinator.list(request);
+        });
+    }
+
+    /** Lists this node's own keys for the coordinator of a list. */
+    Future<HeldKeys> listHeld(CoordinatorMessages.ListHeld list) {
+        return clocks.onceCompared(() -> {
+            clocks.requireTime();
+            return storage.keys(list.request(), list.deadlineNanos());
+        });
+    }
+}

@@ -1,0 +1,162 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.CoordinatorMessages.MemberView;
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.bus.StatusMessages.ClusterStatus;
+import io.kvorum.bus.StatusMessages.GetClusterStatus;
+import io.kvorum.bus.StatusMessages.GetStatus;
+import io.kvorum.bus.StatusMessages.MemberStatus;
+import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.StorageStatus;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.BuildVersion;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.http.RequestTotals;
+import io.kvorum.peer.Peers;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.replication.moves.Moves;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.transfer.ReadGate;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Tells how this node is, and asks the other members the same. The figures are those of the metrics, so both always agree. Used
+ * on the coordinator's loop.
+ */
+public final class StatusService {
+    private final ClusterViews views;
+
+    private final Peers peers;
+    private final ReadGate readGate;
+    private final VoterWatch voters;
+    private final Moves moves;
+    private final Supplier<String> accounts;
+    private final ClusterClock clock;
+    private final MeterRegistry registry;
+    private final String version = BuildVersion.read();
+
+    /** @param registry has the figures of this node */
+    public StatusService(
+            ClusterViews views,
+            Peers peers,
+            ReadGate readGate,
+            VoterWatch voters,
+            Moves moves,
+            Supplier<String> accounts,
+            ClusterClock clock,
+            MeterRegistry registry) {
+        this.views = views;
+        this.peers = peers;
+        this.readGate = readGate;
+        this.voters = voters;
+        this.moves = moves;
+        this.accounts = accounts;
+        this.clock = clock;
+        this.registry = registry;
+    }
+
+    /** Has this answer what concerns it. */
+    public void addTo(HandlerTable handlers) {
+        handlers.on(GetStatus.class, get -> Future.succeededFuture(own()));
+        handlers.on(GetClusterStatus.class, get -> all());
+    }
+
+    private NodeStatus own() {
+        ClusterView seen = views.current();
+        return new NodeStatus(
+                state(),
+                version,
+                figure("kvorum.cluster.level"),
+                seen.topology().epoch(),
+                figure("kvorum.keys"),
+                figure("kvorum.disk.used.bytes"),
+                figure("kvorum.disk.free.bytes"),
+                figure("kvorum.record.memory.bytes"),
+                figure("kvorum.record.memory.limit.bytes"),
+                voters.status(),
+                accounts.get(),
+                clock.status(),
+                moves.copied(),
+                nodes(seen)
+                        .filter(node -> !node.reachable())
+                        .map(node -> node.member().id())
+                        .toList(),
+                RequestTotals.of(registry),
+                storage());
+    }
+
+    /** Null while it is not known. */
+    private StorageStatus storage() {
+        Gauge engine = registry.find("kvorum.storage.engine").gauge();
+        return engine == null
+                ? null
+                : new StorageStatus(
+                        engine.getId().getTag("engine"),
+                        figure("kvorum.disk.reserve.bytes"),
+                        figure("kvorum.table.bytes"),
+                        figure("kvorum.table.record.bytes"));
+    }
+
+    private static Stream<MemberView> nodes(ClusterView view) {
+        return Stream.concat(view.members().stream(), view.joining().stream());
+    }
+
+    private String state() {
+        if (!readGate.isConfirmed()) {
+            return NodeStatus.STARTING;
+        }
+        return readGate.isClosed() ? NodeStatus.RECEIVING : NodeStatus.UP;
+    }
+
+    /** Null while it is not known. */
+    private Long figure(String name) {
+        Gauge gauge = registry.find(name).gauge();
+        double value = gauge == null ? Double.NaN : gauge.value();
+        return Double.isNaN(value) ? null : (Long) (long) value;
+    }
+
+    private Future<ClusterStatus> all() {
+        ClusterView seen = views.current();
+        Map<String, Double> shares = seen.ring().shares();
+        List<Future<MemberStatus>> nodes = nodes(seen)
+                .map(node -> status(node, shares.getOrDefault(node.member().id(), 0.0), seen.topology()))
+                .toList();
+        return Future.all(nodes).map(done -> new StatusSummary(
+                        seen, nodes.stream().map(Future::result).toList())
+                .status());
+    }
+
+    /** Never fails. */
+    private Future<MemberStatus> status(MemberView member, double share, Topology topology) {
+        Future<NodeStatus> asked =
+                member.self() ? Future.succeededFuture(own()) : peers.ask(member.member(), PeerCalls.STATUS, null);
+        return asked.map(told -> new MemberStatus(member, share, state(member, told, topology), null, told))
+                .otherwise(failure -> untold(member, share, failure));
+    }
+
+    private static String state(MemberView node, NodeStatus told, Topology topology) {
+        if (topology.isJoining(node.member().id())) {
+            return MemberStatus.JOINING;
+        }
+        return told.epoch() < topology.epoch() ? MemberStatus.BEHIND : told.state();
+    }
+
+    private static MemberStatus untold(MemberView member, double share, Throwable failure) {
+        FailureCode code = failure instanceof KvorumException known ? known.code() : FailureCode.INTERNAL;
+        return switch (code) {
+            case NO_SUCH_ROUTE ->
+                new MemberStatus(member, share, MemberStatus.OLDER_VERSION, "Its version cannot tell its status", null);
+            case NOT_READY -> new MemberStatus(member, share, NodeStatus.STARTING, failure.getMessage(), null);
+            default -> new MemberStatus(member, share, MemberStatus.DOWN, failure.getMessage(), null);
+        };
+    }
+}

@@ -1,0 +1,98 @@
+package io.kvorum.node.coordinator;
+
+import io.kvorum.bus.CoordinatorMessages.ClusterView;
+import io.kvorum.bus.StatusMessages.ClusterStatus;
+import io.kvorum.bus.StatusMessages.MemberStatus;
+import io.kvorum.bus.StatusMessages.Tolerates;
+import io.kvorum.bus.StatusMessages.WithoutQuorum;
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.status.FaultTolerance;
+import io.kvorum.replication.status.MoveProgress;
+import io.kvorum.replication.status.ZoneWarnings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** What the statuses of all nodes together say of the cluster. */
+final class StatusSummary {
+    private final ClusterView view;
+    private final List<MemberStatus> nodes;
+    private final Map<String, String> zones;
+
+    /** @param nodes the members, and those that are joining */
+    StatusSummary(ClusterView view, List<MemberStatus> nodes) {
+        this.view = view;
+        this.nodes = nodes;
+        this.zones = view.topology().namedZones(view.topology().nodeIds());
+    }
+
+    ClusterStatus status() {
+        Layout layout = view.layout();
+        return new ClusterStatus(
+                view,
+                nodes.stream()
+                        .filter(node -> view.topology().isMember(id(node)))
+                        .toList(),
+                nodes.stream()
+                        .filter(node -> view.topology().isJoining(id(node)))
+                        .toList(),
+                new WithoutQuorum(
+                        FaultTolerance.shareWithoutQuorum(layout, QuorumSpec::r, ids(StatusSummary::reads)),
+                        FaultTolerance.shareWithoutQuorum(layout, QuorumSpec::w, ids(StatusSummary::writes))),
+                tolerates(layout),
+                view.move() == null ? null : MoveProgress.of(layout, view.move(), told()),
+                // The change that is under way may be the remedy.
+                view.move() == null ? ZoneWarnings.of(layout.ring(), zones) : List.of());
+    }
+
+    private Tolerates tolerates(Layout layout) {
+        boolean hasVoters = told().values().stream().anyMatch(status -> status.voting() != null);
+        return new Tolerates(
+                FaultTolerance.of(layout, QuorumSpec::r, ids(StatusSummary::readsAll), zones),
+                FaultTolerance.of(layout, QuorumSpec::w, ids(StatusSummary::writes), zones),
+                hasVoters
+                        ? FaultTolerance.of(
+                                layout, spec -> Math.max(spec.w(), spec.majority()), ids(this::votes), zones)
+                        : null);
+    }
+
+    /** A node that tells its status takes writes, even while it starts and answers no reads. */
+    private static boolean writes(MemberStatus node) {
+        return node.status() != null || node.state().equals(MemberStatus.OLDER_VERSION);
+    }
+
+    private static boolean reads(MemberStatus node) {
+        return writes(node) && !node.state().equals(NodeStatus.STARTING);
+    }
+
+    /** A node does not tell which ranges it still lacks, so one that receives counts for none. */
+    private static boolean readsAll(MemberStatus node) {
+        return reads(node) && !node.state().equals(NodeStatus.RECEIVING);
+    }
+
+    private boolean votes(MemberStatus node) {
+        VotingStatus voting = node.status() == null ? null : node.status().voting();
+        return readsAll(node)
+                && (view.topology().isJoining(id(node))
+                        || (voting != null && !VotingStatus.WAITING.equals(voting.state())));
+    }
+
+    private Set<String> ids(Predicate<MemberStatus> wanted) {
+        return nodes.stream().filter(wanted).map(StatusSummary::id).collect(Collectors.toSet());
+    }
+
+    private Map<String, NodeStatus> told() {
+        return nodes.stream()
+                .filter(node -> node.status() != null)
+                .collect(Collectors.toMap(StatusSummary::id, MemberStatus::status));
+    }
+
+    private static String id(MemberStatus node) {
+        return node.view().member().id();
+    }
+}

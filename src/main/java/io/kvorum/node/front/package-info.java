@@ -1,0 +1,2 @@
+/** The coordinator of a front loop, which handles plain reads and writes and passes all else to the home loop. */
+package io.kvorum.node.front;

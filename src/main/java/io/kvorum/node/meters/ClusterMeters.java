@@ -1,0 +1,142 @@
+package io.kvorum.node.meters;
+
+import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.peer.Peers;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.ring.Ring;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Shows the member list in force, and what this node knows of each member. */
+public final class ClusterMeters {
+    private ClusterMeters() {}
+
+    /** To be called on the coordinator's loop; the parts are read by scrapes on any thread. */
+    public static void register(
+            MeterRegistry registry,
+            Peers peers,
+            Supplier<Number> waitingForPeers,
+            Membership membership,
+            LevelWatch levels,
+            Redelivery redelivery,
+            AntiEntropy antiEntropy) {
+        Gauge.builder("kvorum.topology.epoch", membership, held ->
+                        (double) held.topology().epoch())
+                .description("Epoch of the member list in force")
+                .register(registry);
+        Gauge.builder("kvorum.cluster.level", levels, held ->
+                        (double) held.levels().own().uses())
+                .description("Level of the forms that this node writes and sends")
+                .register(registry);
+        Gauge.builder("kvorum.peer.waiting", waitingForPeers)
+                .description("Records and keys that wait to be sent to peers")
+                .register(registry);
+        PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);
+        members.changed(membership.topology(), membership.ring(), membership.ring());
+        membership.addListener(members);
+    }
+
+    /** Shows whether the layout is changing. A node that was let go does not hear how a change ends, and shows none. */
+    public static void register(MeterRegistry registry, Membership membership, String self) {
+        Gauge.builder(
+                        "kvorum.move.pending",
+                        membership,
+                        held -> held.topology().isNode(self) && isChanging(held.topology()) ? 1 : 0)
+                .description("1 while a change of the layout is under way, or waits to begin")
+                .register(registry);
+        Gauge.builder("kvorum.nodes.joining", membership, held -> held.topology()
+                        .joining()
+                        .size())
+                .description("Nodes that wait to become members by a move")
+                .register(registry);
+    }
+
+    private static boolean isChanging(Topology topology) {
+        return topology.layout().isMoving()
+                || topology.layout().wanted() != null
+                || !topology.joining().isEmpty();
+    }
+
+    /** Shows whether conditional writes wait for voters. */
+    public static void register(MeterRegistry registry, VoterWatch voters) {
+        Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
+                .description(
+                        "1 while the voters are not the members, or this node has yet to receive keys before it votes")
+                .register(registry);
+        FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
+                .description("Steps of rounds for which this node had no voters, or no vote")
+                .register(registry);
+    }
+
+    /** Shows how this node's clock compares with those of the other members. */
+    public static void register(MeterRegistry registry, ClusterClock clock) {
+        Gauge.builder("kvorum.clock.wrong", clock, own -> own.state().isAlarming() ? 1 : 0)
+                .description("1 while this node's clock has jumped, or differs too much from those of the members")
+                .register(registry);
+        Gauge.builder("kvorum.clock.offset.seconds", clock, own -> own.offsetMillis() / 1e3)
+                .description("How far this node's clock is ahead of those of the members; negative when it is behind")
+                .register(registry);
+    }
+
+    private static boolean isPending(VotingStatus status) {
+        return status != null && !status.state().equals(VotingStatus.READY);
+    }
+
+    /**
+     * What is shown of each member, for as long as it is one. Not by a {@code MultiGauge}: a scrape that is under way when the list
+     * changes would find no numbers there.
+     */
+    private record PerMember(
+            MeterRegistry registry,
+            Peers peers,
+            Redelivery redelivery,
+            AntiEntropy antiEntropy,
+            Map<String, List<Gauge>> shown)
+            implements TopologyListener {
+        PerMember(MeterRegistry registry, Peers peers, Redelivery redelivery, AntiEntropy antiEntropy) {
+            this(registry, peers, redelivery, antiEntropy, new HashMap<>());
+        }
+
+        @Override
+        public void changed(Topology after, Ring before, Ring now) {
+            shown.entrySet().removeIf(member -> {
+                boolean gone = !after.isMember(member.getKey());
+                if (gone) {
+                    member.getValue().forEach(registry::remove);
+                }
+                return gone;
+            });
+            after.memberIds().forEach(id -> shown.computeIfAbsent(id, this::show));
+        }
+
+        private List<Gauge> show(String id) {
+            return List.of(
+                    Gauge.builder("kvorum.peer.reachable", () -> peers.reachable(id) ? 1 : 0)
+                            .description("1 when the last call to the peer succeeded")
+                            .tag("node", id)
+                            .register(registry),
+                    Gauge.builder("kvorum.redelivery.waiting", () -> redelivery.waiting(id))
+                            .description("Records kept in memory for a peer that missed them")
+                            .tag("node", id)
+                            .register(registry),
+                    Gauge.builder("kvorum.antientropy.due", () -> antiEntropy.isDue(id) ? 1 : 0)
+                            .description(
+                                    "1 while this node has yet to compare its records with the peer's, which may have"
+                                            + " missed some")
+                            .tag("node", id)
+                            .register(registry));
+        }
+    }
+}

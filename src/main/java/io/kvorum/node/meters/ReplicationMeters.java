@@ -1,0 +1,185 @@
+package io.kvorum.node.meters;
+
+import io.kvorum.replication.ReplicationListener;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows what a node's coordinator does, and writes into the log what an operator must read there. */
+public final class ReplicationMeters implements ReplicationListener {
+    private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.replication");
+    private static final String REPAIRS = "Records brought up to date at a replica, after a read or a comparison";
+
+    private static final String ROUNDS = "Rounds of conditional writes and of other requests for reserved keys";
+
+    private final MeterRegistry registry;
+    private final Map<Kind, Map<Result, Counter>> requests = new EnumMap<>(Kind.class);
+    private final Counter repaired;
+    private final Counter repairsFailed;
+    private final Counter forwarded;
+    private final Counter redelivered;
+    private final Counter redeliveryDropped;
+    private final Counter hedged;
+    private final Counter removed;
+    private final Counter forgotten;
+    private final Counter purged;
+    private final Counter roundsDone;
+    private final Counter roundsFailed;
+
+    public ReplicationMeters(MeterRegistry registry) {
+        this.registry = registry;
+        for (Kind kind : Kind.values()) {
+            Map<Result, Counter> byResult = new EnumMap<>(Result.class);
+            for (Result result : Result.values()) {
+                byResult.put(
+                        result,
+                        Counter.builder("kvorum.quorum.requests")
+                                .description("Coordinated reads and writes by how their quorum ended")
+                                .tag("kind", lower(kind))
+                                .tag("result", lower(result))
+                                .register(registry));
+            }
+            requests.put(kind, byResult);
+        }
+        repaired = counter("kvorum.repairs", REPAIRS, "result", "done");
+        repairsFailed = counter("kvorum.repairs", REPAIRS, "result", "failed");
+        roundsDone = counter("kvorum.rounds", ROUNDS, "result", "done");
+        roundsFailed = counter("kvorum.rounds", ROUNDS, "result", "failed");
+        forwarded = counter("kvorum.forwards", "Writes sent on to a replica of the key, which coordinates them");
+        redelivered = counter("kvorum.redeliveries", "Records that a replica missed", "result", "done");
+        redeliveryDropped = counter("kvorum.redeliveries", "Records that a replica missed", "result", "dropped");
+        hedged = counter("kvorum.reads.hedged", "Replicas asked by a read because another one was late");
+        removed = counter("kvorum.cleanup.records", "Records removed because other nodes are the key's replicas now");
+        forgotten = counter("kvorum.ended.removed", "Records removed here after their values had ended");
+        purged =
+                counter("kvorum.tombstones.purged", "Tombstones removed from all members, counted by who asked for it");
+    }
+
+    private Counter counter(String name, String description, String... tags) {
+        return Counter.builder(name).description(description).tags(tags).register(registry);
+    }
+
+    private static String lower(Enum<?> name) {
+        return name.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Shows the number of reads that wait; the supplier is read by scrapes on any thread. */
+    public void watchReads(LongSupplier waiting) {
+        watch("kvorum.reads.waiting", "Reads of large records that wait for memory", waiting);
+    }
+
+    /** Shows the number of records that have ended and are still there; see {@link #watchReads}. */
+    public void watchEnded(LongSupplier waiting) {
+        watch("kvorum.ended.waiting", "Records whose values have ended and that could not be removed yet", waiting);
+    }
+
+    public void watchViews(LongSupplier bytes) {
+        watch("kvorum.watch.bytes", "Estimated heap that the keys take which this node's watches follow", bytes);
+    }
+
+    private void watch(String name, String description, LongSupplier waiting) {
+        Gauge.builder(name, waiting, LongSupplier::getAsLong)
+                .description(description)
+                // Nobody else holds the supplier: held weakly it would go with the next collection.
+                .strongReference(true)
+                .register(registry);
+    }
+
+    @Override
+    public void requestEnded(Kind kind, Result result) {
+        requests.get(kind).get(result).increment();
+    }
+
+    @Override
+    public void roundEnded(boolean written) {
+        (written ? roundsDone : roundsFailed).increment();
+    }
+
+    @Override
+    public void repaired(String node) {
+        repaired.increment();
+    }
+
+    @Override
+    public void repairFailed(String node) {
+        repairsFailed.increment();
+    }
+
+    @Override
+    public void forwarded(String node) {
+        forwarded.increment();
+    }
+
+    @Override
+    public void hedged(String node) {
+        hedged.increment();
+    }
+
+    @Override
+    public void redelivered(String node) {
+        redelivered.increment();
+    }
+
+    @Override
+    public void redeliveryDropped(String node) {
+        redeliveryDropped.increment();
+    }
+
+    @Override
+    public void comparing(Set<String> nodes) {
+        LOG.info("Comparing the records shared with {}, which may have missed some", nodes);
+    }
+
+    @Override
+    public void compared(Set<String> nodes, long records, long repaired) {
+        if (nodes.isEmpty()) {
+            LOG.info("The comparison ended early, after {} records; it begins again", records);
+        } else {
+            LOG.info(
+                    "Compared the records shared with {}: {} of them one by one, and {} were brought up to date",
+                    nodes,
+                    records,
+                    repaired);
+        }
+    }
+
+    @Override
+    public void removed() {
+        removed.increment();
+    }
+
+    @Override
+    public void cleanedUp(long records) {
+        LOG.info("Removed {} records of keys that other nodes are the replicas of now", records);
+    }
+
+    @Override
+    public void forgotten() {
+        forgotten.increment();
+    }
+
+    @Override
+    public void purged(int tombstones) {
+        purged.increment(tombstones);
+    }
+
+    @Override
+    public void purgeEnded(long count, Set<String> silent) {
+        if (silent.isEmpty()) {
+            LOG.info("Removed {} tombstones that were kept for tombstones.keepSeconds", count);
+        } else {
+            LOG.info(
+                    "Removed {} tombstones that were kept for tombstones.keepSeconds; the others stay until {} can tell that"
+                            + " nothing older is left there",
+                    count,
+                    silent);
+        }
+    }
+}

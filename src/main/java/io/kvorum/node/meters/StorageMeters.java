@@ -1,0 +1,178 @@
+package io.kvorum.node.meters;
+
+import io.kvorum.port.Clock;
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.FsyncFailedException;
+import io.kvorum.storage.StorageListener;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows what a node's storage does, and writes into the log what an operator must read there. */
+public final class StorageMeters implements StorageListener {
+    private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.storage");
+
+    private final MeterRegistry registry;
+    private final Clock clock;
+    private final Consumer<Throwable> fatal;
+    private final Counter snapshots;
+    private final Counter snapshotsFailed;
+    private final Counter skewRefused;
+    private final Timer fsync;
+    private final DistributionSummary batchRecords;
+    private final DistributionSummary batchBytes;
+    private final RecoveryPace recoveryPace = new RecoveryPace();
+    /** When the last snapshot was written or found not to be due. */
+    private volatile long coveredMillis;
+
+    private volatile LongSupplier tableRecordBytes = () -> 0;
+
+    /** @param fatal called when the node cannot go on */
+    public StorageMeters(MeterRegistry registry, Clock clock, Consumer<Throwable> fatal) {
+        this.registry = registry;
+        this.clock = clock;
+        this.fatal = fatal;
+        this.coveredMillis = clock.wallMillis();
+        snapshots = snapshots("done");
+        snapshotsFailed = snapshots("failed");
+        skewRefused = Counter.builder("kvorum.clock.skew.refused")
+                .description("Timestamps refused for being too far ahead of this clock")
+                .register(registry);
+        fsync = Timer.builder("kvorum.wal.fsync")
+                .description(
+                        "Time of the fsync of one group commit; with its write where the event loop hands it to the kernel")
+                .publishPercentileHistogram()
+                .minimumExpectedValue(Duration.ofNanos(50_000))
+                .maximumExpectedValue(Duration.ofSeconds(5))
+                .register(registry);
+        batchRecords = DistributionSummary.builder("kvorum.wal.batch.records")
+                .description("Records in one group commit")
+                .register(registry);
+        batchBytes = DistributionSummary.builder("kvorum.wal.batch.bytes")
+                .description("Bytes in one group commit")
+                .baseUnit("bytes")
+                .register(registry);
+        Gauge.builder("kvorum.snapshot.age", this, metrics -> metrics.snapshotAgeSeconds())
+                .description("Time since a snapshot was written or found not to be due, or since the start")
+                .baseUnit("seconds")
+                .register(registry);
+    }
+
+    private Counter snapshots(String result) {
+        return Counter.builder("kvorum.snapshots")
+                .description("Snapshots written")
+                .tag("result", result)
+                .register(registry);
+    }
+
+    private double snapshotAgeSeconds() {
+        return (clock.wallMillis() - coveredMillis) / 1000.0;
+    }
+
+    /** Shows the number of keys, the memory that all records take, what is left for more, and their limit; read by scrapes on any thread. */
+    public void watch(LongSupplier keys, LongSupplier memory, LongSupplier free, LongSupplier limit) {
+        watchKeys(keys);
+        gauge("kvorum.record.memory.bytes", "Memory that records take, with the gaps between them", memory);
+        gauge("kvorum.record.memory.free.bytes", "Memory left before writes that need more are refused", free);
+        gauge("kvorum.record.memory.limit.bytes", "Memory that records like the present ones may take", limit);
+    }
+
+    /** Shows the number of keys alone: memory does not limit records on disk. */
+    public void watchKeys(LongSupplier keys) {
+        gauge("kvorum.keys", "Keys that hold a value", keys);
+    }
+
+    public void showEngine(EngineType engine) {
+        Gauge.builder("kvorum.storage.engine", () -> 1)
+                .description("Always 1; the label says where the records are kept")
+                .tag("engine", engine.name().toLowerCase(Locale.ROOT))
+                .register(registry);
+        gauge(
+                "kvorum.table.record.bytes",
+                "Uncompressed length of the records in the table",
+                () -> tableRecordBytes.getAsLong());
+    }
+
+    @Override
+    public void tableOpened(LongSupplier recordBytes) {
+        tableRecordBytes = recordBytes;
+    }
+
+    private void gauge(String name, String description, LongSupplier value) {
+        Gauge.builder(name, value, LongSupplier::getAsLong)
+                .description(description)
+                // Nobody else holds the supplier: held weakly it would go with the next collection.
+                .strongReference(true)
+                .register(registry);
+    }
+
+    @Override
+    public void snapshotTaken() {
+        snapshotNotDue();
+        snapshots.increment();
+    }
+
+    /** However old the file is, the log behind it is short. */
+    @Override
+    public void snapshotNotDue() {
+        coveredMillis = clock.wallMillis();
+    }
+
+    @Override
+    public void snapshotFailed() {
+        snapshotsFailed.increment();
+    }
+
+    @Override
+    public void skewRefused() {
+        skewRefused.increment();
+    }
+
+    @Override
+    public void batchCommitted(int records, long bytes, long fsyncNanos) {
+        fsync.record(fsyncNanos, TimeUnit.NANOSECONDS);
+        batchRecords.record(records);
+        batchBytes.record((double) bytes);
+    }
+
+    @Override
+    public void fatal(Throwable cause) {
+        if (cause instanceof FsyncFailedException failed && failed.isForWantOfRoom()) {
+            LOG.error(
+                    "{}. The disk said so only after it had taken the writes, so this node stops. Make room there, then start it"
+                            + " again",
+                    cause.getMessage(),
+                    cause);
+        } else if (cause instanceof DamagedTableException) {
+            LOG.error("This node stops. {}", cause.getMessage(), cause);
+        } else if (cause instanceof IOException) {
+            LOG.error("The disk cannot be trusted any more; this node stops", cause);
+        } else {
+            LOG.error("The store failed; this node stops, and its log has all that was acknowledged", cause);
+        }
+        fatal.accept(cause);
+    }
+
+    @Override
+    public void recoveryProgress(String file, long bytesRead, long bytesTotal, int keys) {
+        if (recoveryPace.isDue(bytesRead, bytesTotal, clock.nanoTime())) {
+            LOG.info("Recovery: {} of {} MiB read, now {}, {} keys", bytesRead >> 20, bytesTotal >> 20, file, keys);
+        }
+    }
+
+    @Override
+    public void notice(String message) {
+        LOG.warn("{}", message);
+    }
+}

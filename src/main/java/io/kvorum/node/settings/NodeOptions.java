@@ -1,0 +1,285 @@
+package io.kvorum.node.settings;
+
+import io.kvorum.cluster.Backoff;
+import io.kvorum.config.BuildVersion;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.StorageConfig;
+import io.kvorum.config.TlsMode;
+import io.kvorum.peer.Dialer;
+import io.kvorum.peer.HttpWire;
+import io.kvorum.peer.PeerSettings;
+import io.kvorum.peer.TlsDialer;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Names;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Retention;
+import io.kvorum.ring.Placement;
+import io.kvorum.runtime.HeapRegions;
+import io.kvorum.runtime.MachineMemory;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.tls.Credentials;
+import io.kvorum.tls.PeerEngines;
+import io.kvorum.version.Build;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.PoolOptions;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** From the configuration to what each room wants to know of it. */
+public final class NodeOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeOptions.class);
+
+    /** The log's file grows by so much at a time, which one fsync in some hundred pays for. */
+    private static final int LOG_SPACE_BYTES = 1 << 20;
+
+    /** The lanes of a peer with two calls each, four for watches, and some for pings, topologies and key ranges. */
+    private static final int CONNECTIONS_PER_PEER = 20;
+
+    /** Each is taken for as long as its write waits for W replicas. */
+    private static final int FORWARDS_PER_PEER = 64;
+
+    private static final int POOL_QUEUE = 1_024;
+    /** Shorter than the idle timeout of the peers' servers, lest a call goes out on a connection that is being closed. */
+    private static final int KEEP_ALIVE_SECONDS = 20;
+
+    /** With all gaps that there may be; a collector needs room to work, and so do requests. */
+    private static final int RECORDS_PERCENT_OF_HEAP = 70;
+
+    /** A node that has memory off the heap is alone in a heap of more than 300 MiB, of which a quarter is enough for the rest. */
+    private static final int RECORDS_PERCENT_OF_OWN_HEAP = 75;
+
+    /** Of a small heap, 30% do not hold the program's own objects, the slab that is being filled, and one batch of requests. */
+    private static final long LEAST_BYTES_BESIDE_RECORDS = 20 << 20;
+
+    /** For what waits for the disk, beside all records that there may be. */
+    private static final int QUEUE_PART_OF_HEAP = 16;
+
+    /** The journal takes up to half as much again, and both must fit beside all records that there may be. */
+    private static final int WATCH_PART_OF_HEAP = 16;
+
+    /**
+     * What a JVM takes outside its heap, some 140 MiB of classes, compiled code, the compilers' own memory, threads and buffers; and
+     * room for a second, small one that checks its health.
+     */
+    private static final long LEAST_JVM_BYTES = 208L << 20;
+
+    /** In a larger machine the collector's tables and the buffers of large answers take more. */
+    private static final int JVM_PART_OF_MACHINE = 7;
+
+    /** For the kernel and the services of a machine that has no limit for the node. */
+    private static final long SYSTEM_BYTES = 256L << 20;
+
+    private static final int SYSTEM_PART_OF_MACHINE = 16;
+
+    /** A table that is only read, at a change of engine, must fit beside a memory that is full of records. */
+    private static final long CONVERTED_TABLE_BYTES = 16L << 20;
+
+    private static final long LEAST_TABLE_BYTES = 24L << 20;
+
+    /** Beyond this the page cache is the better use of memory, because it holds the rows compressed. */
+    private static final int TABLE_PART_OF_MACHINE = 6;
+
+    /** The rest is for RocksDB's code, its compactions, and the gaps that malloc leaves. */
+    private static final int TABLE_PERCENT_OF_SPARE = 64;
+
+    /** A node that shares its machine knows only its heap, and stays modest. */
+    private static final int SHARED_TABLE_PART_OF_HEAP = 8;
+
+    private static final long MOST_SHARED_TABLE_BYTES = 256L << 20;
+
+    private NodeOptions() {}
+
+    public static PeerSettings peers(KvorumConfig config, String address, Placement placement) {
+        return new PeerSettings(
+                config.node().id(),
+                address,
+                config.cluster().name(),
+                placement,
+                config.quorum().peerTimeoutMs(),
+                config.limits().batchRecords(),
+                config.limits().batchBytes());
+    }
+
+    /** How long hints and pulls of key ranges wait for a node that failed. */
+    public static Backoff peerRetries(Entropy entropy) {
+        return new Backoff(200, 5_000, entropy);
+    }
+
+    public static ReplicationSettings replication(KvorumConfig config, LongSupplier readBytes, BusyThresholds busy) {
+        return new ReplicationSettings(
+                config.node().id(),
+                config.conflicts(),
+                config.repair(),
+                config.quorum().peerTimeoutMs(),
+                config.limits().hintRecords(),
+                readBytes,
+                retention(config),
+                busy);
+    }
+
+    /** How long tombstones are kept, and how long what they supersede may be under way. */
+    public static Retention retention(KvorumConfig config) {
+        return new Retention(
+                TimeUnit.SECONDS.toMillis(config.tombstones().keepSeconds()),
+                config.longestUnderWayMillis(),
+                2 * config.clock().maxSkewMs(),
+                config.quorum().maxTimeoutMs());
+    }
+
+    public static StorageSettings storage(KvorumConfig config, boolean salvage) {
+        return new StorageSettings(
+                config.node().id(),
+                config.cluster().name(),
+                Build.running(BuildVersion.read()),
+                config.conflicts(),
+                config.wal().fsync(),
+                config.wal().fsyncIntervalMs(),
+                config.wal().segmentBytes(),
+                LOG_SPACE_BYTES,
+                config.limits().batchRecords(),
+                config.limits().batchBytes(),
+                config.limits().siblings(),
+                config.clock().maxSkewMs(),
+                config.limits().diskReserveBytes(),
+                memory(heapBytes(config), isOnDisk(config) ? MachineMemory.NONE : MachineMemory.ofThisJvm()),
+                salvage,
+                config.storage().engine());
+    }
+
+    private static boolean isOnDisk(KvorumConfig config) {
+        return config.storage().engine() == EngineType.DISK;
+    }
+
+    /** Whether jvm.options has sized the heap for records, which this node keeps on disk. */
+    public static boolean hasSurplusHeap(KvorumConfig config) {
+        return isOnDisk(config) && MachineMemory.isHeapAutomatic();
+    }
+
+    /** The heap that records, queues and requests share. */
+    public static long heapBytes(KvorumConfig config) {
+        return MachineMemory.heapBytes() / (hasSurplusHeap(config) ? 2 : 1);
+    }
+
+    /** The native memory of a table. It fits beside the whole heap, since nothing can keep the JVM from using all of that. */
+    static long tableBytes(StorageConfig storage, long heap, MachineMemory machine) {
+        if (storage.engine() == EngineType.MEMORY) {
+            return CONVERTED_TABLE_BYTES;
+        }
+        if (storage.cacheBytes() != null) {
+            return storage.cacheBytes();
+        }
+        long bytes = machine.equals(MachineMemory.NONE)
+                ? Math.min(MOST_SHARED_TABLE_BYTES, heap / SHARED_TABLE_PART_OF_HEAP)
+                : Math.min(
+                        machine.bytes() / TABLE_PART_OF_MACHINE,
+                        spareBytes(heap, machine) * TABLE_PERCENT_OF_SPARE / 100);
+        return Math.max(LEAST_TABLE_BYTES, bytes);
+    }
+
+    /** The same for this JVM. Logs the result. */
+    public static long tableBytes(KvorumConfig config) {
+        long heap = MachineMemory.heapBytes();
+        MachineMemory machine = MachineMemory.ofThisJvm();
+        long bytes = tableBytes(config.storage(), heap, machine);
+        long room = Math.max(LEAST_TABLE_BYTES, spareBytes(heap, machine));
+        if (!machine.equals(MachineMemory.NONE) && bytes > room) {
+            LOG.warn(
+                    "storage.cacheBytes is {} MiB, but only {} of the node's {} MiB are left beside the JVM, so the kernel may kill it."
+                            + " Lower that setting, or the heap with -Xmx",
+                    bytes >> 20,
+                    room >> 20,
+                    machine.bytes() >> 20);
+        } else if (isOnDisk(config)) {
+            LOG.info("Records are kept on disk, with {} MiB for RocksDB's cache and write buffers", bytes >> 20);
+        }
+        return bytes;
+    }
+
+    /** What the views of watches may take. */
+    public static long watchBytes(KvorumConfig config) {
+        return Math.min(config.limits().watchBytes(), MachineMemory.heapBytes() / WATCH_PART_OF_HEAP);
+    }
+
+    static MemorySettings memory(long heap, MachineMemory machine) {
+        long offHeap = offHeapBytes(heap, machine);
+        int percent = offHeap == 0 ? RECORDS_PERCENT_OF_HEAP : RECORDS_PERCENT_OF_OWN_HEAP;
+        long records = Math.min(heap / 100 * percent, heap - LEAST_BYTES_BESIDE_RECORDS);
+        return new MemorySettings(
+                Math.max(heap / QUEUE_PART_OF_HEAP, records), heap / QUEUE_PART_OF_HEAP, HeapRegions.bytes(), offHeap);
+    }
+
+    /**
+     * What the heap and everything else leave of the machine. A larger heap cannot take its place: the JVM sizes it by a percentage
+     * alone, and one that suits a gigabyte leaves a smaller container too little for the JVM itself.
+     */
+    private static long offHeapBytes(long heap, MachineMemory machine) {
+        // The JVM allows as much direct memory as heap, and connections need their part of it.
+        return Math.min(heap / 2, spareBytes(heap, machine));
+    }
+
+    private static long spareBytes(long heap, MachineMemory machine) {
+        long jvm = Math.max(LEAST_JVM_BYTES, machine.bytes() / JVM_PART_OF_MACHINE);
+        long system = machine.holdsSystem() ? SYSTEM_BYTES + machine.bytes() / SYSTEM_PART_OF_MACHINE : 0;
+        return Math.max(0, machine.bytes() - heap - jvm - system);
+    }
+
+    /**
+     * Creates the HTTP clients for calls to other nodes.
+     *
+     * @param credentials null without TLS
+     */
+    public static HttpWire wire(
+            Vertx vertx,
+            KvorumConfig config,
+            Supplier<Credentials> credentials,
+            Names names,
+            Clock clock,
+            Scheduler scheduler) {
+        return new HttpWire(
+                httpClient(vertx, config, credentials, CONNECTIONS_PER_PEER),
+                httpClient(vertx, config, credentials, FORWARDS_PER_PEER),
+                credentials == null
+                        ? Dialer.PLAIN
+                        : new TlsDialer(
+                                credentials,
+                                config.tls().mode() == TlsMode.OPTIONAL,
+                                config.access().clusterSecretFile() != null,
+                                config.tls().nodeCommonName(),
+                                clock),
+                names,
+                clock,
+                scheduler);
+    }
+
+    private static HttpClient httpClient(
+            Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, int connectionsPerPeer) {
+        HttpClientOptions options = new HttpClientOptions()
+                .setTcpNoDelay(true)
+                .setKeepAlive(true)
+                .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
+                .setMaxHeaderSize(config.limits().headerBytes())
+                .setConnectTimeout((int) config.quorum().peerTimeoutMs())
+                .setIdleTimeout((int) (2 * config.quorum().maxTimeoutMs()))
+                .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
+        if (credentials != null) {
+            options.setSsl(true).setSslEngineOptions(new PeerEngines(credentials));
+        }
+        PoolOptions pool = new PoolOptions().setHttp1MaxSize(connectionsPerPeer).setMaxWaitQueueSize(POOL_QUEUE);
+        return vertx.httpClientBuilder()
+                .with(options)
+                .with(pool)
+                // The call that is under way hears of a failure. Without a handler Vert.x would log it as an error too.
+                .withConnectHandler(connection -> connection.exceptionHandler(failure -> {}))
+                .build();
+    }
+}

@@ -1,0 +1,276 @@
+package io.kvorum.node.startup;
+
+import io.kvorum.bus.Question;
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Sighting;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.Founders;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.state.NodeView;
+import io.kvorum.node.state.StoredState;
+import io.kvorum.peer.Introduction;
+import io.kvorum.peer.Scout;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Layout;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the cluster of a node that starts: looks around, does what {@link Arrival} says, and looks again until the node can
+ * start or must not. Used on the coordinator's loop.
+ */
+public final class Discovery {
+    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+
+    /** A process that is about to end may still answer for so long. */
+    private static final long TWIN_MILLIS = 10_000;
+    /** Machines that are switched on together are not equally fast. */
+    private static final long PATIENCE_MILLIS = 5_000;
+
+    private static final long REPORT_MILLIS = 10_000;
+    /** Keeps a reason that differs at every look from flooding the log. */
+    private static final long CHANGE_REPORT_MILLIS = 2_000;
+
+    private static final long FOUNDERS_LOOK_MILLIS = 200;
+    private static final long FIRST_RETRY_MILLIS = 100;
+    private static final long MAX_RETRY_MILLIS = 2_000;
+
+    private final Arrival arrival;
+    private final Newcomer newcomer;
+    private final Scout scout;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final Backoff backoff;
+    private final long begunNanos;
+    private final Promise<Arrival.Start> found = Promise.promise();
+    private final Promise<Void> unhurried = Promise.promise();
+    private boolean stopped;
+    private int rounds;
+    private int asked;
+    private long twinNanos;
+    private boolean twinSeen;
+    private long reportedNanos;
+    private String reported;
+    private long lookNanos;
+
+    /** When the last look began that found too few nodes running. */
+    private long fruitlessLookNanos;
+
+    Discovery(Arrival arrival, Newcomer newcomer, Scout scout, Scheduler scheduler, Clock clock, Entropy entropy) {
+        this.arrival = arrival;
+        this.newcomer = newcomer;
+        this.scout = scout;
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, entropy);
+        this.begunNanos = clock.nanoTime();
+    }
+
+    /**
+     * Prepares to look, and shows others from now on that this node has no cluster yet.
+     *
+     * @param stored what the node's disk says
+     * @param address this node's advertised address
+     */
+    public static Discovery of(
+            KvorumConfig config, StoredState stored, String address, NodeView view, CoordinatorService.Ports ports) {
+        Arrival arrival = new Arrival(
+                new Member(config.node().id(), address),
+                stored.lives().ownText(),
+                stored.levels().own().speaks(),
+                stored.topology(),
+                config.cluster().peers(),
+                config.cluster().join(),
+                config.cluster().founders() == Founders.ALL);
+        view.readGate().unconfirmed();
+        // Whoever finds the lives tells the levels too, perhaps on another thread.
+        view.show(stored.levels());
+        view.show(stored.lives());
+        if (stored.topology() == null) {
+            view.show(
+                    Topology.NONE,
+                    Layout.of(
+                            Topology.NONE,
+                            config.quorum().spec(),
+                            config.cluster().vnodes()));
+        }
+        return new Discovery(
+                arrival,
+                new Newcomer(config, arrival.founders(), ports.clock()),
+                new Scout(
+                        ports.wire(),
+                        NodeOptions.peers(config, address, config.placement()),
+                        stored.levels().ownText(),
+                        new Applicant(
+                                stored.isEmpty(),
+                                config.quorum().n(),
+                                config.quorum().isNGiven(),
+                                config.node().zone())),
+                ports.scheduler(),
+                ports.clock(),
+                ports.entropy());
+    }
+
+    /** Answers {@link io.kvorum.bus.CoordinatorMessages} until the node knows its cluster. */
+    public Future<?> handle(Question<?> question) {
+        return newcomer.handle(question);
+    }
+
+    /**
+     * Begins to look; to be called once.
+     *
+     * @return what to start with; fails when the node must not start
+     */
+    public Future<Arrival.Start> run() {
+        look();
+        return found.future();
+    }
+
+    /** Completes when this node waits for others that may start only once it is ready itself. */
+    public Future<Void> unhurried() {
+        return unhurried.future();
+    }
+
+    /** Looks no more; whoever still waits for the node to start hears of it. */
+    public void stop() {
+        stopped = true;
+        if (!unhurried.future().isComplete()) {
+            found.tryFail(
+                    new KvorumException(FailureCode.NOT_READY, "The node was stopped while it looked for its cluster"));
+        }
+    }
+
+    /** Whether the node has said that it is ready, and no look that began after this time has found too few nodes running. */
+    boolean mayFindCluster(long sinceNanos) {
+        return unhurried.future().isComplete() && !stopped && fruitlessLookNanos - sinceNanos < 0;
+    }
+
+    private void look() {
+        lookNanos = clock.nanoTime();
+        look(new LinkedHashSet<>(), new ArrayList<>());
+    }
+
+    /** Others may name further addresses, so one look can lead to the next. */
+    private void look(Set<String> asked, List<Sighting> seen) {
+        Set<String> next = arrival.addresses(seen);
+        next.removeAll(asked);
+        if (next.isEmpty()) {
+            decide(seen);
+            return;
+        }
+        asked.addAll(next);
+        List<Future<Sighting>> looks = next.stream().map(scout::look).toList();
+        Future.all(looks)
+                .<Void>map(all -> {
+                    looks.forEach(one -> seen.add(one.result()));
+                    look(asked, seen);
+                    return null;
+                })
+                .onFailure(found::tryFail);
+    }
+
+    private void decide(List<Sighting> seen) {
+        if (stopped || found.future().isComplete()) {
+            return;
+        }
+        rounds++;
+        Arrival.Step step = arrival.next(seen, millisSince(begunNanos) < PATIENCE_MILLIS);
+        twinSeen &= step instanceof Arrival.Twin;
+        if (step instanceof Arrival.Start start) {
+            found.tryComplete(start);
+        } else if (step instanceof Arrival.Ask ask) {
+            ask(ask.address());
+        } else if (step instanceof Arrival.Refuse refuse) {
+            found.tryFail(new KvorumException(FailureCode.MEMBER_CONFLICT, refuse.why()));
+        } else if (step instanceof Arrival.Twin twin) {
+            awaitEnd(twin.address());
+        } else if (step instanceof Arrival.Wait wait) {
+            await(wait);
+        }
+    }
+
+    private void ask(String address) {
+        // It is a member at once, unless somebody let it go in this moment.
+        scout.askToJoin(address).onComplete(taken -> again(asked++ == 0 ? 0 : backoff.delayMillis(rounds)), failure -> {
+            if (Introduction.isRefusal(failure)) {
+                found.tryFail(failure);
+            } else {
+                report("Asks to join the cluster: " + failure.getMessage(), true);
+                again(backoff.delayMillis(rounds));
+            }
+        });
+    }
+
+    private void awaitEnd(String address) {
+        String id = arrival.self().id();
+        if (!twinSeen) {
+            twinSeen = true;
+            twinNanos = clock.nanoTime();
+            LOG.warn(
+                    "Another process runs as {} at {}; this one waits {} s for its end",
+                    id,
+                    address,
+                    TWIN_MILLIS / 1_000);
+        }
+        if (millisSince(twinNanos) >= TWIN_MILLIS) {
+            found.tryFail(new KvorumException(
+                    FailureCode.MEMBER_CONFLICT,
+                    "Another process runs as " + id + " at " + address
+                            + ", and one id is one node: stop that one first, or give this one an id and a data directory"
+                            + " of its own (--id)"));
+            return;
+        }
+        again(FIRST_RETRY_MILLIS);
+    }
+
+    private void await(Arrival.Wait wait) {
+        if (wait.mayTakeLong()) {
+            fruitlessLookNanos = lookNanos;
+            unhurried.tryComplete();
+        }
+        String founders = arrival.needsAllFounders() ? "all" : "more than half";
+        report(
+                (arrival.join() == null
+                                ? "Waits for a member, or for " + founders
+                                        + " of the new nodes that cluster.peers names: "
+                                : "Waits to join the cluster: ")
+                        + wait.why(),
+                !wait.mayTakeLong());
+        again(arrival.join() == null ? FOUNDERS_LOOK_MILLIS : backoff.delayMillis(rounds));
+    }
+
+    /** @param often whether somebody waits for the node; founders may wait for days */
+    private void report(String line, boolean often) {
+        long silence = millisSince(reportedNanos);
+        boolean isDue = line.equals(reported) ? often && silence >= REPORT_MILLIS : silence >= CHANGE_REPORT_MILLIS;
+        if (reported == null || isDue) {
+            reported = line;
+            reportedNanos = clock.nanoTime();
+            LOG.info(line);
+        }
+    }
+
+    private void again(long delayMillis) {
+        scheduler.after(delayMillis, this::look);
+    }
+
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - nanos);
+    }
+}

@@ -1,0 +1,87 @@
+package io.kvorum.node.state;
+
+import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.KvorumException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The member list that a node has on disk, with the addresses that the configuration gives. Members may have come and gone since
+ * that was written, so it brings nobody in: a new node comes by itself (see {@link Arrival}).
+ */
+final class StartingTopology {
+    private static final Logger LOG = LoggerFactory.getLogger(StartingTopology.class);
+
+    private StartingTopology() {}
+
+    /**
+     * Reads it.
+     *
+     * @param address this node's advertised address
+     * @return null when there is none
+     * @throws io.kvorum.storage.StorageException when the list on disk is damaged
+     */
+    static Topology read(StateDirectory directory, KvorumConfig config, String address) throws IOException {
+        List<Member> configured = configured(config, address);
+        Topology topology = directory.read(StateFile.TOPOLOGY).orElse(null);
+        if (topology == null) {
+            return null;
+        }
+        Member self = configured.get(0);
+        topology = withAddresses(topology, configured, self);
+        for (Member member : config.cluster().peers()) {
+            if (topology.lastKnown(member.id()).isEmpty()) {
+                LOG.info("{} of cluster.peers is no member; it becomes one when it starts and asks for that", member);
+            }
+        }
+        if (!topology.isNode(self.id())) {
+            LOG.warn(
+                    "{} has left the cluster: it holds no replicas and passes requests on; start with --join to rejoin,"
+                            + " on an empty directory unless it left a short while ago",
+                    self.id());
+        }
+        return topology;
+    }
+
+    private static List<Member> configured(KvorumConfig config, String address) {
+        List<Member> members = new ArrayList<>();
+        members.add(new Member(config.node().id(), address));
+        members.addAll(config.cluster().peers());
+        return members;
+    }
+
+    /**
+     * Moves members to their configured addresses, all together, for they may have swapped them. One whose new address belongs to
+     * a member that does not move stays where it is; but this node always moves, for it knows its own address best.
+     */
+    private static Topology withAddresses(Topology topology, List<Member> configured, Member self) {
+        List<Member> moving = new ArrayList<>(configured);
+        moving.removeIf(member -> !topology.isNode(member.id()));
+        while (moving.removeIf(member -> !member.equals(self) && isTaken(member, topology, moving))) {
+            // A member that stays may be in the way of another one.
+        }
+        try {
+            return topology.move(moving);
+        } catch (KvorumException conflict) {
+            LOG.warn("The configured addresses {} are left out: {}", moving, conflict.getMessage());
+            return topology;
+        }
+    }
+
+    private static boolean isTaken(Member member, Topology topology, List<Member> moving) {
+        for (Member other : topology.nodes()) {
+            if (other.address().equals(member.address())
+                    && moving.stream().noneMatch(moved -> moved.id().equals(other.id()))) {
+                LOG.warn("The configured address of {} is left out: {} is a member there", member, other.id());
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,101 @@
+package io.kvorum.node.state;
+
+import io.kvorum.port.Clock;
+import io.kvorum.port.Disk;
+import io.kvorum.port.DiskFullException;
+import io.kvorum.storage.Durable;
+import io.kvorum.storage.StorageException;
+import io.kvorum.version.MalformedRecordException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads and writes the {@link StateFile}s of the data directory while a node starts. Blocks. */
+public final class StateDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
+
+    private final Disk disk;
+    private final Clock clock;
+    private final boolean salvage;
+    private final List<String> setAside = new ArrayList<>();
+
+    /** @param salvage whether a damaged member list is set aside instead of refused */
+    public StateDirectory(Disk disk, Clock clock, boolean salvage) {
+        this.disk = disk;
+        this.clock = clock;
+        this.salvage = salvage;
+    }
+
+    /**
+     * Empty when the file is missing, or is damaged and the node may go on without it.
+     *
+     * @throws StorageException CORRUPT when it is damaged and the node may not
+     */
+    <T> Optional<T> read(StateFile<T> file) throws IOException {
+        if (!exists(file)) {
+            return Optional.empty();
+        }
+        try (InputStream in = disk.read(file.name())) {
+            return Optional.of(file.decoder().decode(in.readAllBytes()));
+        } catch (MalformedRecordException e) {
+            String damage = file.name() + " is damaged (" + e.getMessage() + ")";
+            if (file.onDamage() == StateFile.OnDamage.WARN) {
+                LOG.warn("{}; {}", damage, file.withoutIt());
+            } else {
+                refuseOrSetAside(file, "The member list in " + damage, e);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void refuseOrSetAside(StateFile<?> file, String damage, Exception cause) throws IOException {
+        if (!salvage) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    damage + ". Move the file away, or start once with --salvage, which does that: " + file.withoutIt(),
+                    cause);
+        }
+        String aside = file.name() + ".damaged-" + clock.wallMillis();
+        disk.rename(file.name(), aside);
+        disk.syncDirectory();
+        setAside.add(damage + ". It is kept as " + aside + ": " + file.withoutIt());
+    }
+
+    boolean exists(StateFile<?> file) throws IOException {
+        return disk.exists(file.name());
+    }
+
+    /** What an operator should know of each list that could not be read. */
+    List<String> setAside() {
+        return setAside;
+    }
+
+    <T> void write(StateFile<T> file, T value) throws IOException {
+        Durable.replace(disk, file.name(), file.encoder().apply(value));
+    }
+
+    /** Yields false when the disk is full. The file is then as it was. */
+    <T> boolean tryWrite(StateFile<T> file, T value) throws IOException {
+        try {
+            write(file, value);
+            return true;
+        } catch (DiskFullException e) {
+            LOG.warn("{} could not be written: {}", file.name(), e.getMessage());
+            return false;
+        }
+    }
+
+    void delete(StateFile<?> file) throws IOException {
+        disk.delete(file.name());
+    }
+
+    /** No crash brings the file back. */
+    void deleteDurably(StateFile<?> file) throws IOException {
+        delete(file);
+        disk.syncDirectory();
+    }
+}

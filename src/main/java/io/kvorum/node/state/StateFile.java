@@ -1,0 +1,93 @@
+package io.kvorum.node.state;
+
+import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
+import io.kvorum.replication.paxos.voters.VoterCodec;
+import io.kvorum.ring.Placement;
+import io.kvorum.storage.SealedJson;
+import io.kvorum.version.MalformedRecordException;
+import java.util.function.Function;
+
+/**
+ * A file of cluster state in the data directory, which is always replaced as a whole. {@link StateDirectory} reads it at a start, and
+ * {@code OwnStorage.save} writes it while the node runs.
+ *
+ * @param withoutIt tells the operator how the node goes on without the file
+ */
+public record StateFile<T>(
+        String name, Function<T, byte[]> encoder, Decoder<T> decoder, OnDamage onDamage, String withoutIt) {
+    /** The last known member list. */
+    public static final StateFile<Topology> TOPOLOGY = memberList(
+            "cluster.json",
+            "the node asks the peers of its configuration for the members; without peers there, start it with --join <member>");
+
+    /**
+     * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
+     * while it receives ranges finds out what is missing.
+     */
+    public static final StateFile<Topology> SETTLED = memberList(
+            "settled.json",
+            "the node then receives its key ranges from the other members before it answers reads of them");
+
+    /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
+    public static final StateFile<Lives> LIVES = dispensable(
+            "lives.json", Lives::toJson, Lives::fromJson, "the members will tell whether this node lacks data");
+
+    public static final StateFile<VoterState> VOTER =
+            dispensable("voters.json", VoterCodec::encode, VoterCodec::state, "this node goes on as a new voter");
+
+    /** The settings by which the keys in the directory were spread over the cluster. */
+    static final StateFile<Placement> PLACEMENT = dispensable(
+            "placement.json", StateFile::encode, StateFile::placement, "the node goes by its configuration");
+
+    public interface Decoder<T> {
+        T decode(byte[] content) throws MalformedRecordException;
+    }
+
+    public enum OnDamage {
+        /** The node does not start, unless {@code --salvage} lets it set the file aside. For member lists. */
+        REFUSE,
+        /** The node warns, and goes on as if the file were missing. */
+        WARN
+    }
+
+    /**
+     * The file that records the cluster's levels.
+     *
+     * @param current gives what the file does not hold: the node's id, and the levels that it speaks
+     */
+    public static StateFile<Levels> levels(Levels current) {
+        return dispensable(
+                "levels.json",
+                Levels::toJson,
+                content -> Levels.fromJson(content, current.node(), current.own()),
+                "the other members tell again which levels they speak");
+    }
+
+    private static StateFile<Topology> memberList(String name, String withoutIt) {
+        return new StateFile<>(name, Topology::toJson, Topology::fromJson, OnDamage.REFUSE, withoutIt);
+    }
+
+    private static <T> StateFile<T> dispensable(
+            String name, Function<T, byte[]> encoder, Decoder<T> decoder, String withoutIt) {
+        return new StateFile<>(name, encoder, decoder, OnDamage.WARN, withoutIt);
+    }
+
+    private static byte[] encode(Placement placement) {
+        return new SealedJson()
+                .put("n", placement.n())
+                .put("vnodes", placement.vnodes())
+                .seal();
+    }
+
+    private static Placement placement(byte[] content) throws MalformedRecordException {
+        SealedJson json = SealedJson.parse(content);
+        try {
+            return new Placement(Math.toIntExact(json.number("n")), Math.toIntExact(json.number("vnodes")));
+        } catch (ArithmeticException e) {
+            throw MalformedRecordException.content(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** What a node knows of its cluster: the state files, their checks at startup, and the view that all threads read. */
+package io.kvorum.node.state;

@@ -1,0 +1,116 @@
+package io.kvorum.node.storage;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.RangeKeys;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Walk;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Computes digests for anti-entropy. A question does a bounded part of the work, in slices between which the store serves others, so
+ * the asker sets the pace. Used on the storage loop.
+ */
+final class DigestScans {
+    static final int MAX_SCANS = 8;
+    static final long IDLE_MILLIS = 30_000;
+
+    private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private final Function<Selection, Walk> store;
+    private final int slicesPerQuestion;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Map<Long, Scan> scans = new HashMap<>();
+    private long lastNumber;
+
+    DigestScans(Function<Selection, Walk> store, int slicesPerQuestion, Clock clock, Scheduler scheduler) {
+        this.store = store;
+        this.slicesPerQuestion = slicesPerQuestion;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        // Keeps a number from before a restart from naming another node's scan.
+        this.lastNumber = clock.wallMillis();
+    }
+
+    private final class Scan {
+        private final long number = ++lastNumber;
+        private final Buckets buckets;
+        private final Walk walk;
+        private final long[] digests;
+        private long records;
+        private boolean hasMore = true;
+        private Scheduler.Cancellable expiry = () -> {};
+
+        Scan(Buckets buckets) {
+            this.buckets = buckets;
+            this.walk = store.apply(new Selection(new RangeKeys(buckets.ranges(), key -> true), false, 0));
+            this.digests = new long[buckets.count()];
+        }
+
+        /** A repeated question may overlap with the first, and find the scan finished. */
+        long[] slice() {
+            hasMore = hasMore
+                    && walk.nextHashes((position, hash) -> {
+                        digests[buckets.at(position)] ^= hash;
+                        records++;
+                    });
+            if (hasMore) {
+                return null;
+            }
+            expiry.cancel();
+            scans.remove(number);
+            return digests;
+        }
+    }
+
+    /** @throws KvorumException OVERLOADED without room for a new scan, INVALID_REQUEST for one that has ended */
+    Future<BucketDigests> next(BucketDigests.Request request) {
+        Scan scan = request.buckets() == null ? scans.get(request.scan()) : open(request.buckets());
+        if (scan == null) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST, "The scan " + request.scan() + " is not known any more; begin again");
+        }
+        scan.expiry.cancel();
+        scan.expiry = scheduler.after(IDLE_MILLIS, () -> scans.remove(scan.number));
+        return advance(scan.walk::prefetchHashes, scan::slice)
+                .map(digests -> new BucketDigests(scan.number, scan.records, digests));
+    }
+
+    private Scan open(Buckets buckets) {
+        if (scans.size() == MAX_SCANS) {
+            throw new KvorumException(
+                    FailureCode.OVERLOADED, MAX_SCANS + " scans for digests are under way; try again later");
+        }
+        Scan scan = new Scan(buckets);
+        scans.put(scan.number, scan);
+        return scan;
+    }
+
+    /** Takes slices until one returns the digests. Yields null if the question has had its share before that. */
+    Future<long[]> advance(Consumer<Runnable> prefetch, Supplier<long[]> slice) {
+        return advance(prefetch, slice, slicesPerQuestion, clock.nanoTime());
+    }
+
+    private Future<long[]> advance(Consumer<Runnable> prefetch, Supplier<long[]> slice, int slices, long sinceNanos) {
+        return Future.<Void>future(warm -> prefetch.accept(warm::complete)).compose(warm -> {
+            long[] digests = slice.get();
+            if (digests != null || slices == 1 || clock.nanoTime() - sinceNanos >= QUESTION_NANOS) {
+                return Future.succeededFuture(digests);
+            }
+            // A timer, because an event loop runs queued tasks before it looks at its sockets again.
+            return Future.<Void>future(turn -> scheduler.after(1, turn::complete))
+                    .compose(turn -> advance(prefetch, slice, slices - 1, sinceNanos));
+        });
+    }
+}

@@ -1,0 +1,97 @@
+package io.kvorum.node.storage;
+
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.quorum.Step;
+import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.watch.JournalMessages;
+import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.Record;
+import io.kvorum.version.Value;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * What a question asks of a store on disk.
+ *
+ * @param keys whose records it reads, each once; empty for a scan, which prefetches for itself
+ * @param bytes of heap that it holds while it waits
+ */
+record StorageDemand(List<String> keys, long bytes) {
+
+    /** Of a question that reads no record. It is never refused: it may ask about a write that is already in the log. */
+    static final StorageDemand NONE = new StorageDemand(List.of(), 0);
+
+    private static final int QUESTION_BYTES = 512;
+    private static final int KEY_BYTES = 128;
+
+    static StorageDemand of(Question<?> question) {
+        if (question instanceof StorageMessages.AwaitDurable || question instanceof StorageMessages.MintDot) {
+            return NONE;
+        } else if (question instanceof StorageMessages.Write write) {
+            return ofKey(write.key(), write.value());
+        } else if (question instanceof StorageMessages.ChangeEnd change) {
+            return ofKey(change.key(), change.value());
+        } else if (question instanceof Question.AboutKey<?> about) {
+            return ofKey(about.key(), null);
+        } else if (question instanceof Question.AboutKeys<?> about) {
+            return ofSeveral(about);
+        }
+        boolean scans = question instanceof StorageMessages.ListKeys
+                || question instanceof StorageMessages.GetDigests
+                || question instanceof StorageMessages.ScanBuckets
+                || question instanceof StorageMessages.NextEnded
+                || question instanceof StorageMessages.DropExpiredValues;
+        // StoreWalks limits the other scans.
+        return scans ? ofKeys(Stream.empty(), 0) : NONE;
+    }
+
+    private static StorageDemand ofSeveral(Question.AboutKeys<?> question) {
+        if (question instanceof StorageMessages.Fetch fetch) {
+            return ofKeys(fetch.wanted().stream().map(StorageMessages.Wanted::key), 0);
+        } else if (question instanceof StorageMessages.Merge merge) {
+            return ofRecords(merge.records());
+        } else if (question instanceof StorageMessages.MergeOfDeparted merge) {
+            return ofRecords(merge.records());
+        } else if (question instanceof StorageMessages.Receive receive) {
+            return ofRecords(receive.records());
+        } else if (question instanceof StorageMessages.TakeSteps take) {
+            return ofKeys(
+                    take.steps().stream().map(Step::key),
+                    length(take.steps().stream().map(Step::record).filter(Objects::nonNull)));
+        } else if (question instanceof StorageMessages.Purge purge) {
+            return ofKeys(purge.request().tombstones().stream().map(PurgeRequest.Tombstone::key), 0);
+        } else if (question instanceof StorageMessages.PurgeReserved purge) {
+            return ofKeys(purge.request().keys().stream(), 0);
+        } else if (question instanceof StorageMessages.AskJournal ask) {
+            return ofKeys(filters(ask.request()).filter(KeyFilter::exact).map(KeyFilter::prefix), 0);
+        }
+        throw new IllegalArgumentException("The keys of " + question.getClass() + " are not known");
+    }
+
+    private static Stream<KeyFilter> filters(JournalMessages.Request request) {
+        if (request instanceof JournalMessages.Subscribe subscribe) {
+            return subscribe.filters().stream();
+        }
+        return request instanceof JournalMessages.Replay replay ? Stream.of(replay.filter()) : Stream.empty();
+    }
+
+    private static StorageDemand ofKey(String key, Value valueOrNull) {
+        long valueBytes = valueOrNull == null ? 0 : valueOrNull.bytes().length;
+        return new StorageDemand(List.of(key), QUESTION_BYTES + KEY_BYTES + valueBytes);
+    }
+
+    private static StorageDemand ofRecords(List<Record> records) {
+        return ofKeys(records.stream().map(Record::key), length(records.stream()));
+    }
+
+    private static long length(Stream<Record> records) {
+        return records.mapToLong(record -> record.line().length).sum();
+    }
+
+    private static StorageDemand ofKeys(Stream<String> keys, long payloadBytes) {
+        List<String> distinct = keys.distinct().toList();
+        return new StorageDemand(distinct, QUESTION_BYTES + (long) KEY_BYTES * distinct.size() + payloadBytes);
+    }
+}

@@ -1,0 +1,135 @@
+package io.kvorum.node.storage;
+
+import io.kvorum.bus.Question;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.storage.table.Prefetcher;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Hands questions to a store that has a thread of its own.
+ *
+ * <p>A question waits for the prefetch of its keys, and for earlier questions about any of them. It waits for no others, because a
+ * single read of a disk can stall for 100 ms. A question that is refused here has had no effect.
+ */
+public final class StorageQueue {
+    private final Function<Question<?>, Future<?>> service;
+    private final Prefetcher prefetcher;
+    private final Executor storeThread;
+    private final Clock clock;
+    private final long maxBytes;
+    private final long maxWaitMillis;
+    /** Held by questions that have no answer yet. */
+    private final AtomicLong bytes = new AtomicLong();
+    /** The latest waiting question about each key. Used on the store's thread. */
+    private final Map<String, Waiting> lastOfKey = new HashMap<>();
+
+    private static final class Waiting {
+        private final Question<?> question;
+        private final StorageDemand demand;
+        private final long arrivedNanos;
+        private final Promise<Object> answer = Promise.promise();
+        private final List<Waiting> successors = new ArrayList<>();
+        /** Its own prefetch, and each key on which it has a predecessor. */
+        private int obstacles = 1;
+
+        Waiting(Question<?> question, StorageDemand demand, long arrivedNanos) {
+            this.question = question;
+            this.demand = demand;
+            this.arrivedNanos = arrivedNanos;
+        }
+    }
+
+    /**
+     * @param service answers on the store's thread
+     * @param maxBytes what unanswered questions may hold of the heap; a single one may hold more
+     * @param maxWaitMillis a question that has waited longer is refused: its asker has given up
+     */
+    StorageQueue(
+            Function<Question<?>, Future<?>> service,
+            Prefetcher prefetcher,
+            Executor storeThread,
+            Clock clock,
+            long maxBytes,
+            long maxWaitMillis) {
+        this.service = service;
+        this.prefetcher = prefetcher;
+        this.storeThread = storeThread;
+        this.clock = clock;
+        this.maxBytes = maxBytes;
+        this.maxWaitMillis = maxWaitMillis;
+    }
+
+    /** Takes a question on the verticle's loop. The answer may come on the store's thread. */
+    public Future<?> handle(Question<?> question) {
+        StorageDemand demand = StorageDemand.of(question);
+        long held = bytes.get();
+        if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > maxBytes) {
+            return Future.failedFuture(overloaded(
+                    "The requests that wait for the disk take " + held + " bytes of memory and may take " + maxBytes));
+        }
+        bytes.addAndGet(demand.bytes());
+        Waiting waiting = new Waiting(question, demand, clock.nanoTime());
+        storeThread.execute(() -> enqueue(waiting));
+        return waiting.answer.future();
+    }
+
+    private void enqueue(Waiting waiting) {
+        for (String key : waiting.demand.keys()) {
+            Waiting predecessor = lastOfKey.put(key, waiting);
+            if (predecessor != null) {
+                predecessor.successors.add(waiting);
+                waiting.obstacles++;
+            }
+        }
+        prefetcher.keys(waiting.demand.keys(), () -> removeObstacle(waiting));
+    }
+
+    /** A loop, because thousands of questions about a hot key may wait behind one read. */
+    private void removeObstacle(Waiting first) {
+        Queue<Waiting> relieved = new ArrayDeque<>(1);
+        for (Waiting next = first; next != null; next = relieved.poll()) {
+            if (--next.obstacles == 0) {
+                run(next);
+                relieved.addAll(next.successors);
+            }
+        }
+    }
+
+    private void run(Waiting waiting) {
+        waiting.demand.keys().forEach(key -> lastOfKey.remove(key, waiting));
+        answer(waiting).onComplete((answer, failure) -> {
+            bytes.addAndGet(-waiting.demand.bytes());
+            waiting.answer.complete(answer, failure);
+        });
+    }
+
+    private Future<?> answer(Waiting waiting) {
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - waiting.arrivedNanos);
+        if (waiting.demand.bytes() > 0 && waitedMillis > maxWaitMillis) {
+            return Future.failedFuture(overloaded("The request has waited " + waitedMillis + " ms for the disk"));
+        }
+        try {
+            return service.apply(waiting.question);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Later questions about the same keys would wait for ever.
+            return Future.failedFuture(e);
+        }
+    }
+
+    private static KvorumException overloaded(String what) {
+        return new KvorumException(FailureCode.OVERLOADED, what + ": the disk hangs or is too slow");
+    }
+}

@@ -1,0 +1,372 @@
+package io.kvorum.node.storage;
+
+import io.kvorum.bus.HandlerTable;
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.bus.StorageMessages.Found;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.port.DiskFullException;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Retention;
+import io.kvorum.replication.repair.OldRecords;
+import io.kvorum.replication.repair.ReservedRecords;
+import io.kvorum.replication.watch.MemberJournal;
+import io.kvorum.storage.Appended;
+import io.kvorum.storage.Ballast;
+import io.kvorum.storage.StorageEngine;
+import io.kvorum.storage.StorageListener;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.version.Build;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Answers {@link StorageMessages} out of a storage engine. Used on one loop, but for what scrapes of the metrics ask. */
+public final class StorageService {
+    private static final int ENDED_AT_ONCE = 1_024;
+    private static final int ENDED_BYTES_AT_ONCE = 1 << 20;
+
+    private final StorageEngine engine;
+    private final Prefetcher prefetcher;
+    private final Clock clock;
+    private final StoreWalks walks;
+    private final StoreWalks reservedWalks;
+    private final DigestScans digestScans;
+    private final OldRecords old;
+    private final ReservedRecords reservedRecords;
+    private final StoredVotes votes;
+    private final MemberJournal journal;
+    private final Ballast ballast;
+    private final HandlerTable handlers;
+
+    private StorageService(
+            StorageEngine engine, Retention retention, StoragePorts ports, ScanLimits limits, Ballast ballast) {
+        this.ballast = ballast;
+        this.engine = engine;
+        this.clock = ports.clock();
+        this.prefetcher = engine.prefetcher();
+        this.walks = new StoreWalks(engine::walk, false, limits.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(engine::walk, true, limits.pageRecords(), clock);
+        this.digestScans = new DigestScans(engine::walk, limits.digestSlices(), clock, ports.scheduler());
+        this.old = new OldRecords(engine, retention, clock);
+        this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
+        this.votes = new StoredVotes(engine, clock);
+        this.journal = new MemberJournal(engine, ports);
+        this.handlers = handlers();
+    }
+
+    /**
+     * Recovers the disk's data and serves them.
+     *
+     * @param retention how long tombstones are kept
+     * @return fails with {@link io.kvorum.storage.StorageException} when the directory cannot be used
+     */
+    public static Future<StorageService> open(
+            StoragePorts ports, StorageSettings settings, Retention retention, StorageListener listener) {
+        return open(ports, settings, retention, listener, ScanLimits.DEFAULT);
+    }
+
+    /** The same with other limits. */
+    public static Future<StorageService> open(
+            StoragePorts ports,
+            StorageSettings settings,
+            Retention retention,
+            StorageListener listener,
+            ScanLimits limits) {
+        Promise<StorageEngine> opened = Promise.promise();
+        StorageEngine.open(ports, settings, listener, opened::complete, opened::fail);
+        return opened.future()
+                .map(engine -> new StorageService(
+                        engine, retention, ports, limits, Ballast.start(ports, settings, listener::notice)));
+    }
+
+    /** Whether recovery had to leave records out. */
+    public boolean lostRecords() {
+        return engine.lostRecords();
+    }
+
+    /** What runs here. */
+    public Build build() {
+        return engine.build();
+    }
+
+    /** Whose forms the files of the directory may have. */
+    public int level() {
+        return engine.level();
+    }
+
+    /** Keys that hold a value. Callable from any thread. */
+    public int keyCount() {
+        return engine.keyCount();
+    }
+
+    /** Bytes that records take, with the gaps between them. Callable from any thread. */
+    public long recordMemory() {
+        return engine.recordMemory();
+    }
+
+    /** Bytes of heap that records take, and writes that wait for the disk. Callable from any thread. */
+    public long takenMemory() {
+        return engine.recordHeapMemory() + engine.pendingMemory();
+    }
+
+    /** Bytes left for records before writes that need more are refused. Callable from any thread. */
+    public long freeRecordMemory() {
+        return engine.freeRecordMemory();
+    }
+
+    /** Bytes that records like the present ones may take, on the heap and off it. Callable from any thread. */
+    public long recordMemoryLimit() {
+        return engine.recordMemoryLimit();
+    }
+
+    /** Whether it holds no record at all. */
+    public boolean isEmpty() {
+        return engine.recordCount() == 0;
+    }
+
+    /** The way in for questions when this service runs on a thread of its own; see {@link StorageQueue}. */
+    public StorageQueue queue(Executor storeThread, long maxBytes, long maxWaitMillis) {
+        return new StorageQueue(this::handle, prefetcher, storeThread, clock, maxBytes, maxWaitMillis);
+    }
+
+    private HandlerTable handlers() {
+        return new HandlerTable("The storage")
+                .on(StorageMessages.Fetch.class, fetch -> Future.succeededFuture(fetch(fetch)))
+                .on(StorageMessages.Look.class, look -> Future.succeededFuture(look(look)))
+                .on(StorageMessages.Write.class, this::write)
+                .on(StorageMessages.ChangeEnd.class, this::changeEnd)
+                .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
+                .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
+                .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
+                .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine::merge))
+                .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
+                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), engine::receive))
+                .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
+                .on(StorageMessages.SaveFile.class, this::save)
+                .on(StorageMessages.NextReserved.class, this::reserved)
+                .on(StorageMessages.RaiseLevel.class, raise -> future(done -> engine.raise(raise.level(), done)))
+                .on(StorageMessages.ForgetLoss.class, forget -> future(engine::forgetLoss))
+                .on(StorageMessages.RenewActor.class, renew -> renewActor())
+                .on(StorageMessages.NextSlice.class, walks::next)
+                .on(StorageMessages.NextEnded.class, this::nextEnded)
+                .on(StorageMessages.ListKeys.class, list -> list(list.request()))
+                .on(
+                        StorageMessages.AskJournal.class,
+                        ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
+                .on(StorageMessages.GetDigests.class, get -> digestScans.advance(prefetcher::digests, engine::digests))
+                .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
+                .on(StorageMessages.Remove.class, this::remove)
+                .on(
+                        StorageMessages.Forget.class,
+                        forget -> Future.succeededFuture(engine.remove(forget.key(), forget.digest())))
+                .on(StorageMessages.Purge.class, purge -> Future.succeededFuture(old.purge(purge.request())))
+                .on(StorageMessages.PurgeReserved.class, purge -> reservedRecords.purge(purge.request()))
+                .on(StorageMessages.DropExpiredValues.class, this::dropExpiredValues)
+                .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
+                .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
+    }
+
+    /**
+     * Answers one of {@link StorageMessages}.
+     *
+     * @throws KvorumException when the question was refused and nothing happened
+     */
+    public <A> Future<A> handle(Question<A> question) {
+        return handlers.answer(question);
+    }
+
+    private Future<Appended> write(StorageMessages.Write write) {
+        return Future.succeededFuture(
+                engine.write(write.key(), write.value(), write.context(), write.attributes(), write.expiry()));
+    }
+
+    private Future<Appended> changeEnd(StorageMessages.ChangeEnd change) {
+        return Future.succeededFuture(engine.changeEnd(
+                change.key(),
+                change.value(),
+                change.attributes(),
+                change.repeated(),
+                change.context(),
+                change.expiry()));
+    }
+
+    private StorageMessages.Fetched fetch(StorageMessages.Fetch fetch) {
+        List<Found> answers = new ArrayList<>(fetch.wanted().size());
+        long bytes = 0;
+        for (StorageMessages.Wanted wanted : fetch.wanted()) {
+            StoredRecord held = engine.find(wanted.key());
+            if (held == null) {
+                answers.add(Found.NOTHING);
+            } else if (bytes > 0 && bytes + held.length() > fetch.maxBytes()) {
+                answers.add(Found.PUT_OFF);
+            } else {
+                // What is only compared counts too: it is read from end to end for that, on the loop.
+                bytes += held.length();
+                boolean same = wanted.held() != null && wanted.held().equals(held.digest());
+                answers.add(same ? Found.SAME : Found.of(held.record()));
+            }
+        }
+        return new StorageMessages.Fetched(answers);
+    }
+
+    private StorageMessages.Looked look(StorageMessages.Look look) {
+        StoredRecord held = engine.find(look.key());
+        if (held == null) {
+            return new StorageMessages.Looked(null, null, 0);
+        }
+        return held.length() > look.maxBytes()
+                ? new StorageMessages.Looked(null, null, held.length())
+                : new StorageMessages.Looked(held.record(), look.digested() ? held.digest() : null, 0);
+    }
+
+    private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
+        return reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.digested(), next.cursor()));
+    }
+
+    private static Future<Void> prefetched(Consumer<Runnable> prefetch) {
+        return Future.future(warm -> prefetch.accept(warm::complete));
+    }
+
+    private Future<String> dropExpiredValues(StorageMessages.DropExpiredValues drop) {
+        return prefetched(then -> prefetcher.ended(Ended.RESERVED_VALUES, drop.cursor(), drop.untilMillis(), then))
+                .compose(warm -> reservedRecords.dropExpiredValues(drop.untilMillis(), drop.cursor()));
+    }
+
+    private Future<StorageMessages.Slice> nextEnded(StorageMessages.NextEnded next) {
+        return prefetched(then -> prefetcher.ended(next.kind(), next.cursor(), next.untilMillis(), then))
+                .map(warm -> ended(next));
+    }
+
+    private StorageMessages.Slice ended(StorageMessages.NextEnded next) {
+        List<byte[]> lines = new ArrayList<>();
+        List<RecordDigest> digests = new ArrayList<>();
+        long[] bytes = new long[1];
+        String cursor = engine.ended(next.kind(), next.cursor(), next.untilMillis(), record -> {
+            lines.add(record.line());
+            digests.add(record.digest());
+            bytes[0] += record.length();
+            return lines.size() < ENDED_AT_ONCE && bytes[0] < ENDED_BYTES_AT_ONCE;
+        });
+        return new StorageMessages.Slice(lines, digests, cursor, lines.size());
+    }
+
+    private Future<KeyPage> list(KeysRequest asked) {
+        return prefetched(then -> prefetcher.list(
+                        asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), clock.wallMillis(), then))
+                .compose(warm -> page(asked));
+    }
+
+    private Future<KeyPage> page(KeysRequest asked) {
+        Promise<KeyPage> listed = Promise.promise();
+        engine.list(
+                asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), asked.maxBytes(), listed::complete);
+        return listed.future();
+    }
+
+    private Future<StorageMessages.MergeResults> merge(List<Record> records, Function<Record, Appended> into) {
+        List<KvorumException> failures = new ArrayList<>(records.size());
+        long[] sequences = new long[records.size()];
+        long last = 0;
+        for (Record record : records) {
+            try {
+                Appended appended = old.merge(record, into);
+                sequences[failures.size()] = appended.sequence();
+                last = Math.max(last, appended.sequence());
+                failures.add(null);
+            } catch (KvorumException refused) {
+                failures.add(refused);
+            }
+        }
+        return durable(last).transform((done, failure) -> {
+            if (failure != null) {
+                tellApart(failures, sequences);
+            }
+            return Future.succeededFuture(new StorageMessages.MergeResults(failures));
+        });
+    }
+
+    /** The last record may have been lost to a full disk after others had reached it: each is told its own end. */
+    private void tellApart(List<KvorumException> failures, long[] sequences) {
+        for (int i = 0; i < sequences.length; i++) {
+            int at = i;
+            if (failures.get(at) == null) {
+                // Known by now, so it is called at once.
+                engine.whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
+            }
+        }
+    }
+
+    private Future<Void> durable(long sequence) {
+        return future(done -> engine.whenDurable(sequence, done));
+    }
+
+    private Future<Void> snapshot() {
+        Promise<Void> taken = Promise.promise();
+        old.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        return taken.future();
+    }
+
+    /** The first snapshot may be one that is under way, and has come by a record before it was removed. */
+    private Future<Void> persistRemovals() {
+        return forcedSnapshot().compose(joined -> forcedSnapshot());
+    }
+
+    private Future<Void> forcedSnapshot() {
+        Promise<Void> taken = Promise.promise();
+        engine.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        return taken.future();
+    }
+
+    /** A snapshot that failed leaves the one before in use, and the log as it is. */
+    private static KvorumException notTaken(Throwable failure) {
+        return failure instanceof KvorumException known
+                ? known
+                : new KvorumException(
+                        failure instanceof DiskFullException ? FailureCode.DISK_FULL : FailureCode.UNAVAILABLE,
+                        "The snapshot could not be written: " + failure.getMessage());
+    }
+
+    private Future<Void> save(StorageMessages.SaveFile file) {
+        return future(done -> engine.replaceFile(file.name(), file.content(), done));
+    }
+
+    private Future<Void> renewActor() {
+        engine.renewActor();
+        return Future.succeededFuture();
+    }
+
+    private Future<Boolean> remove(StorageMessages.Remove remove) {
+        return Future.succeededFuture(old.giveAway(remove.key(), remove.digest()));
+    }
+
+    private StorageMessages.Stats stats() {
+        return new StorageMessages.Stats(engine.keyCount());
+    }
+
+    /** Begins an operation of the engine, which calls back with its failure, or with null. */
+    private static Future<Void> future(Consumer<Consumer<Throwable>> operation) {
+        Promise<Void> ended = Promise.promise();
+        operation.accept(failure -> ended.complete(null, failure));
+        return ended.future();
+    }
+
+    /** Makes durable what is pending, takes a last snapshot and leaves the mark of a clean shutdown. */
+    public Future<Void> close() {
+        ballast.stop();
+        return future(engine::close);
+    }
+}

@@ -1,0 +1,149 @@
+package io.kvorum.node.storage;
+
+import io.kvorum.bus.StorageMessages.NextSlice;
+import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Walk;
+import io.kvorum.version.RecordDigest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Walks over the store slice by slice, so that the storage loop is never held up for long. Other nodes take over key ranges by
+ * them; this one compares its records with theirs, and finds what to remove. Each walk sees every record that was there when it
+ * began, but for those that are removed meanwhile. Used on the storage loop.
+ *
+ * <p>A cursor is valid until a later one of its walk is used, so a slice that got lost can be asked for again. It is then read anew,
+ * and has a cursor of its own, because it may end at another key.
+ */
+final class StoreWalks {
+    /** Each node that takes over ranges needs one, and this one up to three. */
+    private static final int MAX_WALKS = 32;
+    /** Of one walk. Requests that timed out may still arrive after the one whose answer counts. */
+    private static final int MAX_CURSORS = 16;
+
+    /** After so long without a question, a walk gives way to a new one that finds no room. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long KEEP_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final int SLICE_BYTES = 1 << 20;
+
+    private final Function<Selection, Walk> store;
+    private final boolean reservedOnly;
+    private final int sliceRecords;
+    private final Clock clock;
+    private final List<OpenWalk> walks = new ArrayList<>();
+    private long opened;
+
+    /**
+     * @param store begins a walk
+     * @param reservedOnly whether these walks show only keys that have a promise
+     */
+    StoreWalks(Function<Selection, Walk> store, boolean reservedOnly, int sliceRecords, Clock clock) {
+        this.store = store;
+        this.reservedOnly = reservedOnly;
+        this.sliceRecords = sliceRecords;
+        this.clock = clock;
+    }
+
+    /** Where a cursor leads, and how many records came before. */
+    private record Position(String cursor, Walk records, long total) {}
+
+    private static final class OpenWalk {
+        private final long id;
+        /** The one that was asked for last, then those that the answers named. */
+        private final List<Position> positions = new ArrayList<>();
+
+        private long slices;
+        private long usedNanos;
+        private boolean hasEnded;
+
+        OpenWalk(long id) {
+            this.id = id;
+        }
+
+        String remember(Walk records, long total) {
+            if (positions.size() == MAX_CURSORS) {
+                positions.remove(1);
+            }
+            String cursor = id + "-" + ++slices;
+            positions.add(new Position(cursor, records, total));
+            return cursor;
+        }
+    }
+
+    /** @throws KvorumException INVALID_REQUEST when the cursor is not valid any more */
+    Future<Slice> next(NextSlice asked) {
+        long now = clock.nanoTime();
+        walks.removeIf(walk -> now - walk.usedNanos > KEEP_NANOS);
+        if (asked.cursor() == null) {
+            Walk records = store.apply(new Selection(asked.wanted(), reservedOnly, asked.deletedBefore()));
+            return next(open(now), new Position(null, records, 0), asked);
+        }
+        for (OpenWalk walk : walks) {
+            for (int i = 0; i < walk.positions.size(); i++) {
+                if (walk.positions.get(i).cursor().equals(asked.cursor())) {
+                    walk.positions.subList(0, i).clear();
+                    return next(walk, walk.positions.get(0), asked);
+                }
+            }
+        }
+        throw new KvorumException(
+                FailureCode.INVALID_REQUEST, "The cursor " + asked.cursor() + " is not known any more; begin again");
+    }
+
+    private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
+        walk.usedNanos = clock.nanoTime();
+        Walk records = from.records().copy();
+        Promise<Void> prefetched = Promise.promise();
+        records.prefetch(prefetched::complete);
+        return prefetched.future().map(warm -> {
+            List<byte[]> lines = new ArrayList<>();
+            List<RecordDigest> digests = new ArrayList<>();
+            walk.hasEnded = !take(records, lines, asked.digested() ? digests : null);
+            // Only transfers ask for a last slice again. They want no digests, and their selections are small.
+            if (walk.hasEnded && asked.digested()) {
+                walks.remove(walk);
+            }
+            long total = from.total() + lines.size();
+            return new Slice(lines, digests, walk.hasEnded ? null : walk.remember(records, total), total);
+        });
+    }
+
+    private OpenWalk open(long now) {
+        if (walks.size() == MAX_WALKS) {
+            walks.remove(walks.stream()
+                    .filter(walk -> walk.hasEnded || now - walk.usedNanos > IDLE_NANOS)
+                    .max(Comparator.comparing((OpenWalk walk) -> walk.hasEnded)
+                            .thenComparingLong(walk -> now - walk.usedNanos))
+                    .orElseThrow(() -> new KvorumException(
+                            FailureCode.OVERLOADED,
+                            MAX_WALKS + " walks over the records are under way; try again later")));
+        }
+        OpenWalk walk = new OpenWalk(opened++);
+        walks.add(walk);
+        return walk;
+    }
+
+    /** Returns whether more follow. The digests are null when none are wanted. */
+    private boolean take(Walk records, List<byte[]> lines, List<RecordDigest> digests) {
+        long[] bytes = new long[1];
+        return records.next(clock.wallMillis(), record -> {
+            byte[] line = record.line();
+            lines.add(line);
+            bytes[0] += line.length;
+            if (digests != null) {
+                digests.add(record.digest());
+            }
+            return lines.size() < sliceRecords && bytes[0] < SLICE_BYTES;
+        });
+    }
+}

@@ -1,0 +1,48 @@
+package io.kvorum.node.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.Bus;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.failure.Outcome;
+import io.kvorum.replication.Rounds;
+import io.vertx.core.Future;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What a front loop hears when the home loop has stopped before it. */
+class HomeLoopTest {
+    private final HomeLoop home = new HomeLoop(new NodeBus(new DesertedBus(), "node1", 1), KvorumConfig.defaults());
+    private final Rounds rounds = new HomeRounds(null, home);
+
+    private static final class DesertedBus implements Bus {
+        @Override
+        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+            return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "Nobody listens at " + address));
+        }
+
+        @Override
+        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+            throw new UnsupportedOperationException("Nobody answers");
+        }
+    }
+
+    private static Outcome outcome(Future<?> failed) {
+        return ((KvorumException) failed.cause()).code().outcome();
+    }
+
+    @Test
+    void write_that_was_sent_nowhere_is_not_applied() {
+        assertThat(outcome(rounds.write(null, null))).isEqualTo(Outcome.NOT_APPLIED);
+    }
+
+    @Test
+    void write_that_a_replica_may_hold_has_an_unknown_outcome() {
+        assertThat(outcome(rounds.finish(null, null))).isEqualTo(Outcome.UNKNOWN);
+        assertThat(outcome(home.learnt("node2:7000", null))).isEqualTo(Outcome.UNKNOWN);
+    }
+}

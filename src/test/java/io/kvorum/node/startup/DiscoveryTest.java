@@ -1,0 +1,141 @@
+package io.kvorum.node.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.peer.PeerSettings;
+import io.kvorum.peer.Scout;
+import io.kvorum.peer.Wire;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.ring.Placement;
+import io.kvorum.testing.Configs;
+import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.SeededEntropy;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.net.ConnectException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Node2 starts at b:1; what it hears from elsewhere is up to the test. */
+class DiscoveryTest {
+    private static final Member NODE1 = new Member("node1", "a:1");
+    private static final Member SELF = new Member("node2", "b:1");
+    private static final Topology ONE = Topology.initial(List.of(NODE1));
+    private static final String LIFE = "1-1-00000000000000aa";
+
+    private final VirtualTime time = new VirtualTime();
+    private final List<Wire.Call> calls = new ArrayList<>();
+    private final Map<String, Function<Wire.Call, Future<Wire.Reply>>> world = new HashMap<>();
+
+    private record Reply(int status, Map<String, String> headers, Buffer body) implements Wire.Reply {
+        @Override
+        public String header(String name) {
+            return headers.get(name);
+        }
+    }
+
+    private static Future<Wire.Reply> member(String node, String life, Topology topology) {
+        return Future.succeededFuture(new Reply(
+                200, Map.of(InternalHeaders.NODE, node, InternalHeaders.LIFE, life), Buffer.buffer(topology.toJson())));
+    }
+
+    private Future<Wire.Reply> answer(Wire.Call call) {
+        calls.add(call);
+        return world.getOrDefault(call.address(), nobody -> Future.failedFuture(new ConnectException("refused")))
+                .apply(call);
+    }
+
+    private Discovery discovery(Arrival arrival) {
+        PeerSettings settings =
+                new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 10, 10_000);
+        return new Discovery(
+                arrival,
+                new Newcomer(Configs.of("node.id=node2"), arrival.founders(), time.clock()),
+                new Scout(
+                        this::answer,
+                        settings,
+                        "build=2,speaks=2,requires=1,uses=1",
+                        new Applicant(true, 3, false, null)),
+                time.scheduler(),
+                time.clock(),
+                new SeededEntropy(1));
+    }
+
+    @Test
+    void a_join_that_was_not_answered_in_time_is_asked_for_again_until_the_list_names_the_node() {
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()))
+                .run();
+        time.advance(60_000);
+        assertThat(start.isComplete()).isFalse();
+
+        Topology grown = ONE.join(SELF);
+        List<Topology> inForce = new ArrayList<>(List.of(ONE));
+        world.put(NODE1.address(), call -> {
+            if (call.method().equals("GET")) {
+                return member(NODE1.id(), LIFE, inForce.get(inForce.size() - 1));
+            }
+            inForce.add(grown);
+            return Future.failedFuture(new TimeoutException("no answer"));
+        });
+        assertThat(time.runUntil(start::isComplete, 10_000)).isTrue();
+        assertThat(start.result()).isEqualTo(new Arrival.Start(grown, Topology.initial(List.of(SELF))));
+    }
+
+    @Test
+    void a_twin_ends_the_start_within_fifteen_seconds_and_hears_where_the_other_one_is() {
+        Topology both = Topology.initial(List.of(NODE1, new Member(SELF.id(), "x:1")));
+        world.put(NODE1.address(), call -> member(NODE1.id(), LIFE, both));
+        world.put("x:1", call -> member(SELF.id(), "1-7-00000000000000cc", both));
+
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null))
+                .run();
+
+        time.advance(1_000);
+        assertThat(start.isComplete()).isFalse();
+        assertThat(time.runUntil(start::isComplete, 14_000)).isTrue();
+        assertThat(start.cause())
+                .isInstanceOf(KvorumException.class)
+                .hasMessageContaining("Another process runs as node2 at x:1")
+                .hasMessageContaining("--id");
+        assertThat(calls).allSatisfy(call -> {
+            assertThat(call.method()).isEqualTo("GET");
+            assertThat(call.headers())
+                    .containsOnlyKeys(InternalHeaders.CLUSTER, InternalHeaders.NODE, InternalHeaders.LEVEL);
+        });
+    }
+
+    @Test
+    void whoever_waits_for_a_start_hears_that_it_was_stopped() {
+        Discovery discovery = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()));
+        Future<Arrival.Start> start = discovery.run();
+        discovery.stop();
+        assertThat(start.failed()).isTrue();
+        time.advance(10_000);
+        assertThat(time.timers()).isZero();
+    }
+
+    @Test
+    void a_founder_that_waits_logs_again_when_its_reason_changes() {
+        try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
+            discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null)).run();
+            time.advance(60_000);
+            assertThat(log.all()).hasSize(1);
+
+            world.put(NODE1.address(), call -> Future.failedFuture(new ConnectException("its certificate expired")));
+            time.advance(60_000);
+
+            assertThat(log.all()).hasSize(2).last().asString().contains("its certificate expired");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.kvorum.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StorageQueueTest {
+    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_WAIT_MILLIS = 1_000;
+
+    private final ManualClock clock = new ManualClock();
+    private final List<Question<?>> answered = new ArrayList<>();
+    private final List<Runnable> prefetches = new ArrayList<>();
+    private final Prefetcher prefetcher = new Prefetcher() {
+        @Override
+        public void keys(Collection<String> keys, Runnable then) {
+            prefetches.add(then);
+        }
+    };
+    private final StorageQueue queue =
+            new StorageQueue(this::answer, prefetcher, Runnable::run, clock, MAX_BYTES, MAX_WAIT_MILLIS);
+
+    private Future<?> answer(Question<?> question) {
+        if (question instanceof StorageMessages.Forget) {
+            throw new IllegalStateException("broken");
+        }
+        answered.add(question);
+        return Future.succeededFuture();
+    }
+
+    private static Question<?> fetch(String... keys) {
+        return new StorageMessages.Fetch(
+                Stream.of(keys)
+                        .map(key -> new StorageMessages.Wanted(key, null))
+                        .toList(),
+                1);
+    }
+
+    private static void assertOverloaded(Future<?> answer) {
+        assertThat(answer.cause()).isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
+                .isEqualTo(FailureCode.OVERLOADED));
+    }
+
+    @Test
+    void a_stalled_read_holds_up_only_the_questions_behind_it_on_their_keys() {
+        List.of(fetch("a"), fetch("a", "b", "b"), fetch("b"), fetch("c")).forEach(queue::handle);
+
+        prefetches.subList(1, 4).forEach(Runnable::run);
+        assertThat(answered).containsExactly(fetch("c"));
+
+        prefetches.get(0).run();
+        assertThat(answered).containsExactly(fetch("c"), fetch("a"), fetch("a", "b", "b"), fetch("b"));
+    }
+
+    @Test
+    void a_long_line_behind_a_failing_question_is_answered() {
+        Future<?> failing = queue.handle(new StorageMessages.Forget("hot", null));
+        for (int i = 1; i <= 20_000; i++) {
+            queue.handle(fetch("hot"));
+            prefetches.get(i).run();
+        }
+
+        prefetches.get(0).run();
+
+        assertThat(failing.cause()).hasMessage("broken");
+        assertThat(answered).hasSize(20_000);
+    }
+
+    @Test
+    void full_queue_and_long_wait_refuse_all_but_the_question_about_an_appended_write() {
+        Question<?> await = new StorageMessages.AwaitDurable("k", 1);
+        Future<?> overdue = queue.handle(new StorageMessages.Write("k", Value.text("v".repeat(MAX_BYTES)), null));
+        assertOverloaded(queue.handle(fetch("other")));
+        queue.handle(await);
+
+        clock.advanceMillis(MAX_WAIT_MILLIS + 1);
+        prefetches.forEach(Runnable::run);
+
+        assertOverloaded(overdue);
+        assertThat(answered).containsExactly(await);
+        assertThat(queue.handle(fetch("other")).failed()).isFalse();
+    }
+}
