@@ -6,7 +6,7 @@ import java.util.List;
 final class AddMutants {
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
     private static final String BATCH = "replication/paxos/AddBatch.java";
-    private static final String SCHEDULES = "sim.AddSchedulesTest#";
+    private static final String SCHEDULES = "sim.paxos.AddSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(

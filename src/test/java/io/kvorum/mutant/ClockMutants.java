@@ -9,7 +9,7 @@ final class ClockMutants {
     private static final String WATCH = "replication/members/ClockWatch.java";
     private static final String REQUESTS = "node/coordinator/RequestService.java";
     private static final String CONFIRMED = "ports.clock().isConfirmed()";
-    private static final String SCHEDULES = "sim.ClockSchedulesTest";
+    private static final String SCHEDULES = "sim.expiry.ClockSchedulesTest";
     private static final String RULES = "cluster.ClusterClockTest";
     private static final String NO_MAJORITY = "two nodes must start with different clocks while the third is down";
     private static final String STAYS_WRONG = "a clock must stay wrong for longer than a record is kept";

@@ -10,7 +10,7 @@ final class MemberMutants {
     private static final String RENEWAL = "ports.renewActor().run();\n            departedBefore";
     private static final String BEHIND = "transfer.lost();\n                    storage.renewActor();\n";
 
-    private static final String FOUNDING = "sim.FoundingTest";
+    private static final String FOUNDING = "sim.members.FoundingTest";
     private static final String START_TOGETHER = "the founders of a random cluster all start together";
 
     static final List<Mutant> ALL = List.of(
@@ -47,7 +47,7 @@ final class MemberMutants {
                             "a member's first call tells the node; no simulated read was sooner before seed 616"),
             Mutant.of("lost-ranges-not-received", "A node that learns that it lost data receives nothing anew.")
                     .in(COORDINATOR, BEHIND, "        storage.renewActor();\n")
-                    .caughtByTest("sim.OldFilesTest", "a comparison soon brings the same records"),
+                    .caughtByTest("sim.repair.OldFilesTest", "a comparison soon brings the same records"),
             Mutant.of("actor-kept-after-a-loss", "A node that learns that it lost data keeps its actor.")
                     .in(COORDINATOR, BEHIND, "        transfer.lost();\n")
                     .in(TRANSFER, RENEWAL, "departedBefore")

@@ -13,13 +13,13 @@ final class MoveMutants {
     private static final String ROUND = "replication/paxos/RoundCoordination.java";
     private static final String COPY = "replication/transfer/MoveCopy.java";
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
-    private static final String CALM = "sim.MoveSchedulesTest#";
-    private static final String FAULTS = "sim.MoveFaultSchedulesTest#";
-    private static final String MEMBERS = "sim.MoveMemberSchedulesTest#";
-    private static final String REQUESTS = "sim.MoveRequestSchedulesTest#";
-    private static final String RECORDS = "sim.MoveRecordSchedulesTest#";
-    private static final String ZONES = "sim.MoveZoneSchedulesTest#";
-    private static final String WATCHES = "sim.MoveWatchSchedulesTest#";
+    private static final String CALM = "sim.moves.MoveSchedulesTest#";
+    private static final String FAULTS = "sim.moves.MoveFaultSchedulesTest#";
+    private static final String MEMBERS = "sim.moves.MoveMemberSchedulesTest#";
+    private static final String REQUESTS = "sim.moves.MoveRequestSchedulesTest#";
+    private static final String RECORDS = "sim.moves.MoveRecordSchedulesTest#";
+    private static final String ZONES = "sim.moves.MoveZoneSchedulesTest#";
+    private static final String WATCHES = "sim.moves.MoveWatchSchedulesTest#";
     private static final String ONE_TO_THREE = CALM + "one_node_becomes_three_once_all_three_are_there";
     private static final String ONLY_PRESENT =
             REQUESTS + "read_and_list_during_the_copy_see_what_only_present_replicas_hold";

@@ -6,7 +6,7 @@ import java.util.List;
 final class RepairMutants {
     private static final String BUCKETS = "replication/repair/DifferingBuckets.java";
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
-    private static final String SCHEDULES = "sim.RepairSchedulesTest";
+    private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
     private static final String ONLY_COST = "it costs work, and breaks no promise";
 
     static final List<Mutant> ALL = List.of(

@@ -8,7 +8,7 @@ final class ReservedPurgeMutants {
     private static final String PURGE = "replication/repair/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/repair/ReservedRecords.java";
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
-    private static final String SCHEDULES = "sim.ReservedPurgeSchedulesTest#";
+    private static final String SCHEDULES = "sim.paxos.ReservedPurgeSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("value-dropped-by-own-clock", "A replica drops a value that has expired by its own clock alone.")
@@ -98,14 +98,14 @@ final class ReservedPurgeMutants {
                             "A new replica votes before it has its key ranges, so a node that has left removes keys too soon.")
                     .in("replication/paxos/voters/ReservedKeyTransfer.java", "number == 1 || !lacksRanges", "true")
                     .caughtByTest(
-                            "sim.MemberSchedulesTest#node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges",
+                            "sim.members.MemberSchedulesTest#node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges",
                             "a round must be half written when the node leaves"),
             Mutant.of(
                             "departed-node-removes-plain-write",
                             "A node that has left removes a plain write because the key has a promise.")
                     .in("node/coordinator/OwnStorage.java", "!ReservedKeys.holdsPlainWrite(", "null != (")
                     .caughtByTest(
-                            "sim.MemberSchedulesTest#node_that_left_keeps_the_only_copy_of_a_plain_write_that_a_round_has_reserved",
+                            "sim.members.MemberSchedulesTest#node_that_left_keeps_the_only_copy_of_a_plain_write_that_a_round_has_reserved",
                             "the node must hold the only copy"));
 
     private ReservedPurgeMutants() {}

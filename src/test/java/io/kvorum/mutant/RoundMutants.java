@@ -12,8 +12,8 @@ final class RoundMutants {
     private static final String PURGE = "replication/repair/TombstonePurge.java";
     private static final String QUEUES = "replication/paxos/KeyQueues.java";
     private static final String SHARED = "replication.paxos.SharedRoundsTest";
-    private static final String COMBINED = "sim.CombinedRoundSchedulesTest";
-    private static final String SCHEDULES = "sim.RoundSchedulesTest";
+    private static final String COMBINED = "sim.paxos.CombinedRoundSchedulesTest";
+    private static final String SCHEDULES = "sim.paxos.RoundSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("copy-ignores-promise", "A replica takes a copy that is older than its promise.")

@@ -6,7 +6,7 @@ import java.util.List;
 final class VoterMutants {
     private static final String CENSUS = "replication/paxos/voters/StatusTally.java";
     private static final String GATE = "replication/paxos/voters/VoteGate.java";
-    private static final String SCHEDULES = "sim.MemberSchedulesTest";
+    private static final String SCHEDULES = "sim.members.MemberSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("vote-by-any-list", "A replica votes in a round that names another voter list.")

@@ -11,8 +11,8 @@ final class WatchMutants {
     private static final String DIRTY = "replication/watch/DirtyKey.java";
     private static final String FOLLOWER = "replication/watch/Follower.java";
     private static final String RESUMPTION = "replication/watch/Resumption.java";
-    private static final String SCHEDULES = "sim.WatchSchedulesTest#";
-    private static final String EVENTS = "sim.WatchEventsTest#";
+    private static final String SCHEDULES = "sim.watch.WatchSchedulesTest#";
+    private static final String EVENTS = "sim.watch.WatchEventsTest#";
     private static final String OVERFLOW =
             SCHEDULES + "put_and_delete_that_a_full_journal_dropped_are_found_by_a_sweep";
     private static final String RESUMED = EVENTS + "resumed_follower_hears_only_what_it_missed";

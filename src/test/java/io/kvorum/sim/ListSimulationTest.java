@@ -1,5 +1,6 @@
 package io.kvorum.sim;
 
+import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

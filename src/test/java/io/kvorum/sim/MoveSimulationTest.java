@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Registers;
+import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

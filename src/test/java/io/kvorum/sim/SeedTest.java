@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.sim.cluster.Tuning;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,6 +1,8 @@
 package io.kvorum.sim;
 
 import io.kvorum.check.Violation;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.faults.Fault;
 import java.util.ArrayList;
 import java.util.List;
 

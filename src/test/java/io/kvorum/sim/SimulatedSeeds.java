@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.sim.cluster.Tuning;
 
 /** The simulation for callers outside its class loader: only types of the JDK go in and come out. */
 public final class SimulatedSeeds {

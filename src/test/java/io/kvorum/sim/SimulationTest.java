@@ -2,6 +2,9 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.faults.Fault;
 import io.kvorum.testing.Coverage;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,306 @@
+package io.kvorum.sim.clients;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.Question;
+import io.kvorum.check.History;
+import io.kvorum.check.Seen;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.failure.Outcome;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListRequest;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.RequestRules;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimProcess;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.testing.Requests;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Value;
+import io.kvorum.version.VectorClock;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One client: calls any node, waits for its answer, thinks, calls again. */
+public final class SimClient {
+    private static final long LATE_MILLIS = 3_000;
+    /** Sooner after the deadline than the bus would answer in the coordinator's place. */
+    private static final long SOON_MILLIS = 100;
+
+    private static final int LONGEST_TTL_MILLIS = 40_000;
+    /** These tell the state of a key, and of no trouble. */
+    private static final Set<FailureCode> ANSWERS =
+            Set.of(FailureCode.PRECONDITION_FAILED, FailureCode.NOT_FOUND, FailureCode.TOO_MANY_SIBLINGS);
+
+    /** Rounds of one key that run at once may leave an outcome unknown in any cluster. */
+    private static final String CROSSED = "Another write of the key crossed this one";
+
+    private final SimCluster cluster;
+    private final String name;
+    private final Random random;
+    private final Map<String, String> contexts = new HashMap<>();
+    private int calls;
+    private Versioned lastWritten;
+
+    public SimClient(SimCluster cluster, String name, Random random) {
+        this.cluster = cluster;
+        this.name = name;
+        this.random = random;
+    }
+
+    /** What a call came to. */
+    public enum Result {
+        DONE,
+        FAILED
+    }
+
+    /** Makes so many calls, one after the other. */
+    public void work(int remaining, Runnable finished) {
+        if (remaining == 0) {
+            finished.run();
+            return;
+        }
+        long think = random.nextInt(1 + cluster.settings().thinkMillis()) * 1_000_000L + random.nextInt(1_000_000);
+        cluster.time().after(think, () -> anyCall(result -> work(remaining - 1, finished)));
+    }
+
+    /** Reads, writes or deletes any key at any node. */
+    public void anyCall(Consumer<Result> ended) {
+        SimNode node = cluster.anyCalled(random);
+        String key = anyKey();
+        int draw = random.nextInt(100);
+        if (draw < 45) {
+            read(node, key, level(), ended);
+        } else if (draw < 90) {
+            String text = name + "-" + calls++ + cluster.tuning().padding();
+            write(node, key, text, ttl(), useContext() ? contexts.get(key) : null, level(), ended);
+        } else {
+            write(node, key, null, 0, useContext() ? contexts.get(key) : null, level(), ended);
+        }
+    }
+
+    private boolean useContext() {
+        return random.nextInt(3) > 0;
+    }
+
+    private String anyKey() {
+        return random.nextInt(3) > 0
+                ? "hot" + random.nextInt(SimSettings.HOT_KEYS)
+                : "cold" + random.nextInt(cluster.settings().coldKeys());
+    }
+
+    private QuorumLevel level() {
+        // Only one and all mean the same under every N.
+        int draw = random.nextInt(12);
+        return switch (cluster.moves() != null && draw > 1 ? -1 : draw) {
+            case 0 -> QuorumLevel.ONE;
+            case 1 -> QuorumLevel.ALL;
+            case 2 -> QuorumLevel.QUORUM;
+            case 3 -> QuorumLevel.of(1 + random.nextInt(cluster.judgedQuorum().n()));
+            default -> null;
+        };
+    }
+
+    private int resolved(QuorumLevel levelOrNull, int configured) {
+        return levelOrNull == null
+                ? configured
+                : levelOrNull.resolve(cluster.judgedQuorum().n());
+    }
+
+    /** Reads; a null level is the configured R. */
+    public void read(SimNode node, String key, QuorumLevel level, Consumer<Result> ended) {
+        History.Read read = cluster.history()
+                .read(key, resolved(level, cluster.judgedQuorum().r()));
+        ReadRequest request = Requests.read(key, level, deadline());
+        cluster.log(() -> name + " reads " + key + " at " + node.id() + " r=" + level);
+        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+        KnownEpochs epochs = new KnownEpochs(cluster);
+        call(node, new CoordinatorMessages.Read(request), answer -> {
+            if (answer != null && answer.succeeded()) {
+                Versioned versioned = answer.result().versioned();
+                contexts.put(key, ContextToken.of(versioned).encode(key));
+                cluster.log(() -> name + " read " + answer.result());
+                epochs.requireLearnt(node, answer.result().evidence());
+                read.answered(Seen.of(versioned), strict && !cluster.mayMissLoss());
+            } else if (answer != null) {
+                foreseen(answer.cause());
+            }
+            ended.accept(answer != null && answer.succeeded() ? Result.DONE : Result.FAILED);
+        });
+    }
+
+    /** How long the next value lasts, 0 for ever. Only clusters in which values end draw for it, so that others stay what they were. */
+    private long ttl() {
+        int ending = cluster.settings().endingPercent();
+        return ending > 0 && random.nextInt(100) < ending ? 1 + random.nextInt(LONGEST_TTL_MILLIS) : 0;
+    }
+
+    /** Writes, or deletes with a null text; a null level is the configured W. */
+    private void write(
+            SimNode node,
+            String key,
+            String text,
+            long ttl,
+            String context,
+            QuorumLevel level,
+            Consumer<Result> ended) {
+        ContextToken token = RequestRules.context(key, context);
+        History.Write write = cluster.history()
+                .write(
+                        key,
+                        text,
+                        ttl,
+                        token == null ? VectorClock.empty() : token.clock(),
+                        resolved(level, cluster.judgedQuorum().w()));
+        cluster.log(() -> name + " writes " + key + " = " + text + " at " + node.id() + " w=" + level + " for " + ttl
+                + " ms after " + token);
+        Value value = text == null ? null : Value.text(text);
+        WriteRequest lasting = Requests.write(key, value, token, level, deadline(), false);
+        WriteRequest request = ttl == 0
+                ? lasting
+                : new WriteRequest(
+                        key,
+                        value,
+                        lasting.options().with(RequestFields.TTL, Expiry.after(ttl)),
+                        lasting.deadlineNanos(),
+                        false);
+        KnownEpochs epochs = new KnownEpochs(cluster);
+        call(node, new CoordinatorMessages.Write(request), answer -> {
+            if (answer == null) {
+                cluster.coverage().count("client without an answer");
+            } else if (answer.succeeded()) {
+                WriteAnswer done = answer.result();
+                cluster.log(() -> name + " wrote " + done);
+                epochs.requireLearnt(node, done.evidence());
+                lastWritten = done.versioned();
+                contexts.put(key, ContextToken.of(done.versioned()).encode(key));
+                write.acknowledged(
+                        done.versioned().context(),
+                        done.timestamp(),
+                        done.evidence().nodes(),
+                        cluster.knowsNewestMembers(node));
+            } else if (foreseen(answer.cause()) == Outcome.NOT_APPLIED) {
+                write.notApplied();
+            }
+            ended.accept(answer != null && answer.succeeded() ? Result.DONE : Result.FAILED);
+        });
+    }
+
+    /** Replaces what this client last saw of the key, on all replicas. */
+    public void writeOver(SimNode node, String key, String text, Consumer<Result> ended) {
+        write(node, key, text, 0, contexts.get(key), QuorumLevel.ALL, ended);
+    }
+
+    /** Replaces what this client last saw of the key under the configured W; a null text deletes. */
+    public void replace(SimNode node, String key, String text, Consumer<Result> ended) {
+        write(node, key, text, 0, contexts.get(key), null, ended);
+    }
+
+    /** What the answer to this client's last successful write showed. */
+    Seen lastWritten() {
+        return Seen.of(lastWritten);
+    }
+
+    /** Asks for a page of a list, with its values; the page is null when none came. */
+    public void list(SimNode node, String after, int limit, Consumer<ListAnswer> ended) {
+        list(node, null, after, limit, ended);
+    }
+
+    /** The same with a delimiter, unless that is null. */
+    void list(SimNode node, String delimiter, String after, int limit, Consumer<ListAnswer> ended) {
+        RequestOptions options =
+                RequestOptions.NONE.with(RequestFields.VALUES, true).with(RequestFields.DELIMITER, delimiter);
+        ListRequest request = new ListRequest(options, after, limit, deadline());
+        cluster.log(() -> name + " lists " + limit + " keys after " + after + " at " + node.id());
+        call(node, new CoordinatorMessages.ListKeys(request), answer -> {
+            if (answer != null && answer.failed()) {
+                foreseen(answer.cause());
+            }
+            ended.accept(answer != null && answer.succeeded() ? answer.result() : null);
+        });
+    }
+
+    public long deadline() {
+        return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * 1_000_000;
+    }
+
+    /** What a failure says of a write. One that no client should ever hear breaks a promise. */
+    public Outcome foreseen(Throwable failure) {
+        if (failure instanceof KvorumException known && known.code() != FailureCode.INTERNAL) {
+            cluster.coverage().count("client heard " + known.code().code());
+            cluster.log(() -> name + " heard " + known.getMessage());
+            return known.code().outcome();
+        }
+        cluster.broken(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
+        return Outcome.UNKNOWN;
+    }
+
+    /** Calls a node; the answer is null when none will come. */
+    public <A> void call(SimNode node, Question<A> question, Consumer<Future<A>> answered) {
+        long began = cluster.time().nowNanos();
+        SimProcess life = node.process();
+        boolean[] ended = new boolean[1];
+        Consumer<Future<A>> once = answer -> {
+            if (!ended[0]) {
+                ended[0] = true;
+                answered.accept(answer);
+            }
+        };
+        if (life == null) {
+            Future<A> refused =
+                    Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, node.id() + " is not there"));
+            cluster.time().after(500_000, () -> once.accept(refused));
+            return;
+        }
+        cluster.time().after((SimSettings.TIMEOUT_MILLIS + LATE_MILLIS) * 1_000_000, () -> {
+            if (!ended[0] && node.process() == life && !node.wasPausedSince(began)) {
+                cluster.broken(new Violation(
+                        Promise.REQUESTS_END, node.id() + " left " + question + " of " + name + " without an answer"));
+            }
+            once.accept(null);
+        });
+        node.receive(
+                question,
+                SimSettings.TIMEOUT_MILLIS,
+                answer -> {
+                    requireSoon(node, question, began);
+                    requireNoFailureWithoutFault(node, question, answer.cause());
+                    cluster.time().after(100_000, () -> once.accept(answer));
+                },
+                () -> cluster.time().after(100_000, () -> once.accept(null)));
+    }
+
+    private void requireNoFailureWithoutFault(SimNode node, Question<?> question, Throwable failure) {
+        if (cluster.isCalm()
+                && failure instanceof KvorumException known
+                && !ANSWERS.contains(known.code())
+                && !known.getMessage().contains(CROSSED)) {
+            cluster.broken(new Violation(
+                    Promise.NO_FAILURE_WITHOUT_FAULT,
+                    node.id() + " answered " + question + " of " + name + " with " + known.code() + ": "
+                            + known.getMessage()));
+        }
+    }
+
+    private void requireSoon(SimNode node, Question<?> question, long began) {
+        long tookMillis = (cluster.time().nowNanos() - began) / 1_000_000;
+        if (tookMillis > SimSettings.TIMEOUT_MILLIS + SOON_MILLIS && !node.wasPausedSince(began)) {
+            cluster.broken(new Violation(
+                    Promise.REQUESTS_END, node.id() + " took " + tookMillis + " ms for " + question + " of " + name));
+        }
+    }
+}

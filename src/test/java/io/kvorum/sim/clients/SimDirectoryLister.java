@@ -1,0 +1,153 @@
+package io.kvorum.sim.clients;
+
+import io.kvorum.check.History;
+import io.kvorum.check.Seen;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListEntry;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A client that makes and empties subdirectories, and lists them with a delimiter. Each has a first key, which is written once and
+ * later deleted; some have a second one that stays. A missing prefix is judged as a read that found none of the keys below it. A
+ * prefix with a single key below it is judged as a read that found this key's value.
+ */
+public final class SimDirectoryLister {
+    private static final String DELIMITER = "::";
+    private static final String FIRST = "first";
+    /** A change goes to a new subdirectory or to one of the latest. */
+    private static final int RECENT = 3;
+
+    private static final int LONGEST_PAUSE_NANOS = 150_000_000;
+
+    private final SimCluster cluster;
+    private final Random random;
+    private final SimClient client;
+    /** By prefix: the keys that a write was sent for. */
+    private final Map<String, List<String>> subdirectories = new TreeMap<>();
+    /** By key: what the acknowledgement of its value showed. */
+    private final Map<String, Seen> written = new HashMap<>();
+    /** Keys that a delete was sent for. */
+    private final Set<String> deleted = new HashSet<>();
+
+    private String after;
+    private boolean over;
+
+    public SimDirectoryLister(SimCluster cluster, Random random) {
+        this.cluster = cluster;
+        this.random = random;
+        this.client = new SimClient(cluster, "directory lister", random);
+    }
+
+    /** Goes on until {@link #end}. */
+    public void begin() {
+        cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
+            if (over) {
+                return;
+            }
+            SimNode node = anyNode();
+            if (random.nextBoolean()) {
+                change(node, "tree" + Math.max(0, subdirectories.size() - random.nextInt(RECENT)) + DELIMITER);
+            } else {
+                list(node);
+            }
+        });
+    }
+
+    public void end() {
+        over = true;
+    }
+
+    private SimNode anyNode() {
+        return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    }
+
+    private void change(SimNode node, String prefix) {
+        List<String> keys = subdirectories.computeIfAbsent(prefix, unused -> new ArrayList<>());
+        if (keys.isEmpty() || (keys.size() == 1 && random.nextInt(8) == 0)) {
+            String key = prefix + (keys.isEmpty() ? FIRST : "second");
+            keys.add(key);
+            client.replace(node, key, "below-" + key, result -> {
+                if (result == SimClient.Result.DONE) {
+                    written.put(key, client.lastWritten());
+                }
+                begin();
+            });
+        } else if (written.containsKey(prefix + FIRST) && deleted.add(prefix + FIRST)) {
+            client.replace(node, prefix + FIRST, null, result -> {
+                // At once, while some replica may still hold the value.
+                after = prefix.substring(0, prefix.length() - DELIMITER.length());
+                list(anyNode());
+            });
+        } else {
+            list(node);
+        }
+    }
+
+    private void list(SimNode node) {
+        Map<String, History.Read> reads = new HashMap<>();
+        int r = cluster.settings().spec().r();
+        written.keySet().forEach(key -> reads.put(key, cluster.history().read(key, r)));
+        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+        client.list(node, DELIMITER, after, 1 + random.nextInt(random.nextInt(4) == 0 ? 3 : 100), page -> {
+            if (page != null) {
+                cluster.log(() -> "directory lister got " + page);
+                judge(page, reads, strict && !cluster.mayMissLoss());
+                after = page.next();
+            }
+            begin();
+        });
+    }
+
+    private void judge(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
+        Set<String> shown = prefixes(page);
+        subdirectories.forEach((prefix, keys) -> {
+            boolean isInPage = (after == null || prefix.compareTo(after) > 0)
+                    && (page.next() == null || prefix.compareTo(page.next()) <= 0);
+            if (shown.contains(prefix)) {
+                cluster.coverage().count("prefix listed");
+                if (keys.size() == 1 && written.containsKey(keys.get(0))) {
+                    reads.get(keys.get(0)).answered(written.get(keys.get(0)), strict);
+                }
+            } else if (isInPage) {
+                if (deleted.contains(prefix + FIRST)) {
+                    cluster.coverage().count("emptied prefix left out");
+                }
+                keys.stream()
+                        .filter(key -> written.containsKey(key) && !deleted.contains(key))
+                        .forEach(key -> reads.get(key).answered(Seen.NOTHING, strict));
+            }
+        });
+    }
+
+    /** The prefixes of a page, whose order and form are judged on the way. */
+    private Set<String> prefixes(ListAnswer page) {
+        Set<String> prefixes = new HashSet<>();
+        String last = after;
+        for (ListEntry entry : page.entries()) {
+            if (last != null && entry.key().compareTo(last) <= 0) {
+                cluster.broken(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
+            }
+            if (entry.isPrefix()
+                    ? !subdirectories.containsKey(entry.key())
+                    : entry.key().contains(DELIMITER)) {
+                cluster.broken(new Violation(Promise.NO_SURPRISE, entry + " is no entry of the directory"));
+            }
+            if (entry.isPrefix()) {
+                prefixes.add(entry.key());
+            }
+            last = entry.key();
+        }
+        return prefixes;
+    }
+}

@@ -1,0 +1,104 @@
+package io.kvorum.sim.clients;
+
+import io.kvorum.check.History;
+import io.kvorum.check.Seen;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.request.ListAnswer;
+import io.kvorum.request.ListEntry;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/**
+ * A client that lists all keys again and again, each page from any node. A page is judged as a read of every key in its stretch. It also
+ * writes some keys that nobody deletes: where one of these is missing, the read has shown nothing.
+ */
+public final class SimLister {
+    private static final String KEPT = "kept";
+    private static final int KEPT_KEYS = 8;
+    private static final int SMALL_PAGE = 6;
+    /** More than a node of a larger cluster is asked for, so that some have not looked as far as others. */
+    private static final int LARGE_PAGE = 60;
+
+    private static final int LONGEST_PAUSE_NANOS = 60_000_000;
+
+    private final SimCluster cluster;
+    private final Random random;
+    private final SimClient client;
+    /** Where the next page begins; null before the first. */
+    private String after;
+
+    private int writes;
+    private boolean over;
+
+    public SimLister(SimCluster cluster, Random random) {
+        this.cluster = cluster;
+        this.random = random;
+        this.client = new SimClient(cluster, "lister", random);
+    }
+
+    /** Goes on until {@link #end}. */
+    public void begin() {
+        cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
+            if (!over) {
+                call(this::begin);
+            }
+        });
+    }
+
+    /** Lists the next page, or writes a key. */
+    public void call(Runnable then) {
+        SimNode node = cluster.anyCalled(random);
+        if (writes < KEPT_KEYS || random.nextInt(4) == 0) {
+            String key = KEPT + writes % KEPT_KEYS;
+            client.writeOver(node, key, "listed-" + writes++, ended -> then.run());
+        } else {
+            list(node, then);
+        }
+    }
+
+    public void end() {
+        over = true;
+    }
+
+    private void list(SimNode node, Runnable then) {
+        Map<String, History.Read> reads = new TreeMap<>();
+        int r = cluster.judgedQuorum().r();
+        cluster.history().keys().forEach(key -> reads.put(key, cluster.history().read(key, r)));
+        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+        client.list(node, after, 1 + random.nextInt(random.nextBoolean() ? SMALL_PAGE : LARGE_PAGE), page -> {
+            if (page != null) {
+                cluster.coverage().count("page listed");
+                cluster.log(() -> "lister got " + page);
+                judge(page, reads, strict && !cluster.mayMissLoss());
+                after = page.next();
+                cluster.coverage().count(after == null ? "list ended" : "list goes on");
+            }
+            then.run();
+        });
+    }
+
+    private void judge(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
+        String last = after;
+        for (ListEntry entry : page.entries()) {
+            if (last != null && entry.key().compareTo(last) <= 0) {
+                cluster.broken(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
+            }
+            last = entry.key();
+            History.Read read = reads.remove(entry.key());
+            if (read != null) {
+                read.answered(Seen.of(entry.versioned()), strict);
+            }
+        }
+        reads.forEach((key, read) -> {
+            boolean isInPage = (after == null || key.compareTo(after) > 0)
+                    && (page.next() == null || key.compareTo(page.next()) <= 0);
+            if (key.startsWith(KEPT) && isInPage) {
+                read.answered(Seen.NOTHING, strict);
+            }
+        });
+    }
+}

@@ -1,0 +1,205 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.bus.StorageMessages.Merge;
+import io.kvorum.bus.StorageMessages.MergeResults;
+import io.kvorum.check.History;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.Topology;
+import io.kvorum.sim.runtime.SimClock;
+import io.kvorum.version.Attributes;
+import io.kvorum.version.Dot;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
+import io.kvorum.version.Record;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * What a member of a later build would write: records with attributes that nobody here knows, beside a value and beside its key. It
+ * does so as soon as the cluster allows it, and goes on until every replica has the record or a hint of it would be dropped.
+ */
+public final class LaterWrites {
+    private static final String ATTRIBUTE = "unheardOf";
+    private static final String ACTOR = "later@";
+    private static final int EVERY_MILLIS = 500;
+    private static final long AGAIN_NANOS = 700_000_000L;
+
+    private final SimCluster cluster;
+    private final Random random;
+    private int writes;
+    private boolean over;
+
+    /** One of its writes, until enough replicas have it. */
+    private final class Write {
+        private final Record record;
+        private final HybridTimestamp timestamp;
+        private final History.Write told;
+        private final List<String> holders = new ArrayList<>();
+
+        Write(Record record, HybridTimestamp timestamp, History.Write told) {
+            this.record = record;
+            this.timestamp = timestamp;
+            this.told = told;
+        }
+
+        void give(SimNode node) {
+            if (!node.isRunning() || node.process().storage() == null) {
+                again(node);
+                return;
+            }
+            node.receive(
+                    new Merge(List.of(record)),
+                    SimSettings.TIMEOUT_MILLIS,
+                    merged -> took(node, merged),
+                    () -> again(node));
+        }
+
+        private void again(SimNode node) {
+            if (!isOld()) {
+                cluster.time().after(AGAIN_NANOS, () -> give(node));
+            }
+        }
+
+        /** Nodes drop a hint at this age, because it could otherwise outlive the tombstone that supersedes it. */
+        private boolean isOld() {
+            long keepMillis = cluster.settings().keepSeconds() * 1_000L;
+            return keepMillis > 0 && new SimClock(cluster.time()).wallMillis() - timestamp.millis() >= keepMillis / 2;
+        }
+
+        private void took(SimNode node, Future<MergeResults> merged) {
+            if (merged.failed() || merged.result().failures().get(0) != null) {
+                again(node);
+                return;
+            }
+            holders.add(node.id());
+            if (holders.size() == cluster.settings().spec().w()) {
+                told.acknowledged(
+                        record.versioned().context(),
+                        timestamp,
+                        List.copyOf(holders),
+                        cluster.knowsNewestMembers(node)
+                                && hasQuorumIn(node.process().topology()));
+            }
+        }
+
+        /** A coordinator would also wait for the next replicas of a move, and for those that took the key over during the write. */
+        private boolean hasQuorumIn(Topology newest) {
+            return !newest.layout().isMoving()
+                    && holders.stream().map(cluster::node).allMatch(cluster.replicas(newest, record.key())::contains);
+        }
+    }
+
+    LaterWrites(SimCluster cluster, Random random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** Writes now and then until {@link #end}. */
+    public void begin() {
+        cluster.time().after(random.nextInt(2 * EVERY_MILLIS) * 1_000_000L, () -> {
+            if (!over) {
+                write();
+                begin();
+            }
+        });
+    }
+
+    public void end() {
+        over = true;
+    }
+
+    private void write() {
+        SimNode member = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+        String key = "hot" + random.nextInt(SimSettings.HOT_KEYS);
+        boolean allowed = member.isUp()
+                && member.process().level() >= Level.ATTRIBUTES.number()
+                && cluster.knowsNewestMembers(member);
+        List<SimNode> replicas = allowed ? cluster.replicas(member.process().topology(), key) : List.of();
+        if (!allowed || !replicas.stream().allMatch(SimNode::isUp)) {
+            return;
+        }
+        cluster.coverage().count("unknown attributes written");
+        Record known = replicas.get(0).held(key);
+        Versioned held = known == null ? Versioned.empty() : known.versioned();
+        // No node makes a timestamp of a clock that is hours off.
+        long right = new SimClock(cluster.time()).wallMillis();
+        long own = replicas.get(0).clock().wallMillis();
+        long now = Math.abs(own - right) > SimSettings.MAX_SKEW_MILLIS ? right : own;
+        HybridTimestamp timestamp =
+                HybridTimestamp.ofMillis(Math.max(now, held.maxTimestamp().millis() + 1));
+        Record record = Record.of(key, written(held, ++writes, timestamp));
+        cluster.log(() -> "a later build writes " + record);
+        History.Write told = cluster.history()
+                .write(
+                        key,
+                        text(writes),
+                        held.context(),
+                        cluster.settings().spec().w());
+        Write write = new Write(record, timestamp, told);
+        replicas.forEach(write::give);
+    }
+
+    private static String text(int number) {
+        return "later-" + number;
+    }
+
+    private Versioned written(Versioned before, int number, HybridTimestamp timestamp) {
+        Dot dot = new Dot(ACTOR + number, 1);
+        Versioned after = before.write(
+                dot,
+                timestamp,
+                before.context(),
+                Value.text(text(number)),
+                cluster.settings().policy());
+        Attributes unknown = Attributes.of(Map.of(ATTRIBUTE, Integer.toString(number)));
+        List<Sibling> siblings = after.siblings().stream()
+                .map(one -> one.dot().equals(dot) ? new Sibling(dot, timestamp, one.value(), unknown) : one)
+                .toList();
+        return Versioned.of(after.context(), siblings, isOnKeys() ? unknown : Attributes.NONE);
+    }
+
+    /** A key that has attributes is never removed with its tombstone, and clusters that remove them are to end without any. */
+    private boolean isOnKeys() {
+        return cluster.settings().keepSeconds() == 0;
+    }
+
+    /** Whoever has one of its values has the attributes too that came with it. */
+    void requireKept(Record record) {
+        for (Sibling sibling : record.versioned().siblings()) {
+            String actor = sibling.dot().actor();
+            if (actor.startsWith(ACTOR)) {
+                int number = Integer.parseInt(actor.substring(ACTOR.length()));
+                require(number == number(sibling.attributes()), record);
+                require(!isOnKeys() || number <= number(record.versioned().attributes()), record);
+            }
+        }
+    }
+
+    private static int number(Attributes attributes) {
+        return Integer.parseInt(attributes.texts().getOrDefault(ATTRIBUTE, "0"));
+    }
+
+    private void require(boolean kept, Record record) {
+        if (!kept) {
+            cluster.broken(new Violation(Promise.ATTRIBUTES_STAY, "Attributes are gone or changed: " + record));
+        }
+    }
+
+    /** Looks at what a node is sent that would take them for damage. */
+    void requireNone(SimNode receiver, Buffer body) {
+        if (receiver.build() == SimBuild.RELEASED
+                && body != null
+                && body.toString().contains('"' + ATTRIBUTE + '"')) {
+            cluster.broken(new Violation(
+                    Promise.OLDER_BUILDS_UNDERSTAND, receiver.id() + " knows no attributes and was sent " + body));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.bus.Bus;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.front.FrontService;
+import io.kvorum.node.state.NodeView;
+import io.kvorum.request.RequestRules;
+import io.kvorum.sim.runtime.SimBus;
+import io.kvorum.sim.runtime.SimHop;
+import io.kvorum.sim.runtime.SimLoop;
+import io.kvorum.testing.Coverage;
+import io.vertx.core.Future;
+import java.util.Random;
+import java.util.function.Function;
+
+/** A front loop of a simulated process, with the event bus as it sees it: messages to the home loop and their answers take time. */
+final class SimFront implements Bus {
+    private final SimBus ofProcess;
+    private final SimHop toHome;
+    private final SimHop fromHome;
+    private final Coverage coverage;
+    private final NodeBus bus;
+    private String ownAddress;
+    /** Null until the home loop's coordinator has begun. */
+    private FrontService service;
+
+    /** @param number of the front loop, from 1 on */
+    SimFront(String node, int number, SimCluster cluster, SimLoop loop, SimBus ofProcess, Random random) {
+        this.ofProcess = ofProcess;
+        this.toHome = new SimHop(cluster.time(), loop, random);
+        this.fromHome = new SimHop(cluster.time(), loop, random);
+        this.coverage = cluster.coverage();
+        this.bus = new NodeBus(this, node, number);
+    }
+
+    NodeBus bus() {
+        return bus;
+    }
+
+    /** Takes requests, as {@code FrontVerticle} does. */
+    void start(KvorumConfig config) {
+        long timeoutMillis = RequestRules.waitMillis(config.quorum().maxTimeoutMs());
+        bus.serve(
+                NodeBus.Part.REQUESTS,
+                question ->
+                        service == null ? bus.toHomeLoop().ask(question, timeoutMillis) : service.request(question));
+    }
+
+    /** Coordinates from now on. */
+    void begin(
+            KvorumConfig config,
+            CoordinatorService home,
+            NodeView view,
+            CoordinatorService.Ports ofHome,
+            SimListener listener) {
+        CoordinatorService.Ports ports = new CoordinatorService.Ports(
+                bus,
+                ofHome.wire(),
+                ofHome.scheduler(),
+                ofHome.clock(),
+                ofHome.entropy(),
+                ofHome.readBytes(),
+                ofHome.busy());
+        service = new FrontService(config, home, view, ports, listener);
+    }
+
+    /** Items that wait to be sent to peers, once it has begun. */
+    int waitingForPeers() {
+        return service.waitingForPeers();
+    }
+
+    @Override
+    public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        if (address.equals(ownAddress)) {
+            coverage.count("front loop took a request");
+            return ofProcess.ask(address, question, timeoutMillis);
+        }
+        if (question.getClass().getName().contains("FrontMessages")) {
+            coverage.count("front loop sent " + question.getClass().getSimpleName());
+        }
+        return ofProcess.ask(address, question, timeoutMillis, toHome, fromHome);
+    }
+
+    @Override
+    public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        ownAddress = address;
+        return ofProcess.serve(address, handler);
+    }
+}

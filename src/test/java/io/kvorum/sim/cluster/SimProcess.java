@@ -1,0 +1,329 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.Question;
+import io.kvorum.bus.StatusMessages;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.StartingState;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.http.InternalCalls;
+import io.kvorum.http.health.HealthSource.Status;
+import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.node.startup.Discovery;
+import io.kvorum.node.startup.QuorumWait;
+import io.kvorum.node.state.NodeView;
+import io.kvorum.node.state.StartingFiles;
+import io.kvorum.node.state.StateDirectory;
+import io.kvorum.node.state.StoredState;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.node.storage.StorageQueue;
+import io.kvorum.node.storage.StorageService;
+import io.kvorum.peer.Wire;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Disk;
+import io.kvorum.port.Entropy;
+import io.kvorum.port.Tables;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.moves.MoveStatus;
+import io.kvorum.sim.runtime.SimBus;
+import io.kvorum.sim.runtime.SimLoop;
+import io.kvorum.sim.runtime.SimStoreThread;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.StorageSettings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** One life of a node between a start and an end, assembled as the real one is. */
+public final class SimProcess {
+    private static final long REQUEST_GRACE_MILLIS = 250;
+
+    private final KvorumConfig config;
+    private final String address;
+    private final SimLoop loop;
+    private final SimBus bus;
+    private final List<SimFront> fronts;
+    private final NodeTimers timers;
+    private final Clock clock;
+    private final Disk disk;
+    private final SimListener listener;
+    private final CoordinatorService.Ports ports;
+    private final NodeView view;
+    private final InternalCalls calls;
+    /** What the callers of calls under way hear when the process is killed. */
+    private final Set<Runnable> resets = new LinkedHashSet<>();
+
+    private Status status = Status.STARTING;
+    private Executor storeThread;
+    private StorageService storage;
+    private StoredState stored;
+    private Discovery discovery;
+    private CoordinatorService coordinator;
+
+    SimProcess(
+            KvorumConfig config,
+            SimLoop loop,
+            SimBus bus,
+            List<SimFront> fronts,
+            BusyThresholds busy,
+            NodeTimers timers,
+            Wire wire,
+            Clock clock,
+            Entropy entropy,
+            Disk disk,
+            SimListener listener) {
+        this.config = config;
+        this.address = config.http().advertisedAddress(config.http().port());
+        this.loop = loop;
+        this.bus = bus;
+        this.fronts = fronts;
+        this.timers = timers;
+        this.clock = clock;
+        this.disk = disk;
+        this.listener = listener;
+        this.ports = new CoordinatorService.Ports(
+                new NodeBus(bus, config.node().id()),
+                wire,
+                loop,
+                new ClusterClock(clock, config.clock().maxSkewMs()),
+                entropy,
+                () -> Long.MAX_VALUE,
+                busy);
+        this.view = new NodeView(config.node().id());
+        this.calls = new InternalCalls(
+                busOfAnyServer(),
+                config,
+                clock,
+                view.readGate(),
+                view::topology,
+                view::layout,
+                view::lives,
+                view::levels,
+                () -> status);
+    }
+
+    /** Where there are front loops, they have the HTTP servers. */
+    private NodeBus busOfAnyServer() {
+        return fronts.isEmpty()
+                ? ports.bus()
+                : fronts.get(Math.floorMod(ports.entropy().nextLong(), fronts.size()))
+                        .bus();
+    }
+
+    /**
+     * Starts from the ground up, as {@link io.kvorum.node.Node} does.
+     *
+     * @param thread null for a store in memory, which runs on the loop
+     */
+    Future<Void> start(
+            StorageSettings settings, Tables tables, SimStoreThread thread, ScanLimits scans, long snapshotMillis) {
+        storeThread = thread == null ? Runnable::run : thread;
+        StoragePorts storagePorts = thread == null
+                ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop)
+                : new StoragePorts(
+                        disk, thread.disk(), ports.clock(), thread, ports.entropy(), tables, thread.readers());
+        return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener, scans)
+                .compose(opened -> {
+                    storage = opened;
+                    StorageQueue queue = opened.queue(
+                            storeThread,
+                            settings.memory().queueBytes(),
+                            config.quorum().maxTimeoutMs());
+                    ports.bus().serve(NodeBus.Part.STORAGE, thread == null ? opened::handle : queue::handle);
+                    return readState();
+                })
+                .compose(found -> open())
+                .onSuccess(ready -> {
+                    status = Status.UP;
+                    snapshotEvery(snapshotMillis);
+                });
+    }
+
+    private Future<Void> readState() {
+        Promise<Void> read = Promise.promise();
+        loop.run(
+                () -> {
+                    StateDirectory directory = new StateDirectory(disk, clock, false);
+                    return StoredState.read(directory, ports.entropy(), config, address, storage);
+                },
+                known -> {
+                    stored = known;
+                    fronts.forEach(front -> front.start(config));
+                    discovery = Discovery.of(config, stored, address, view, ports);
+                    QuorumWait wait = new QuorumWait(discovery, () -> coordinator, view, ports, timers);
+                    ports.bus().serve(NodeBus.Part.REQUESTS, wait.before(CoordinatorService::request));
+                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
+                            .answer(question)));
+                    read.complete();
+                },
+                read::fail);
+        return read.future();
+    }
+
+    /** Completes when the node serves, or waits for others that may start later. */
+    private Future<Void> open() {
+        Promise<Void> ready = Promise.promise();
+        discovery.unhurried().onSuccess(waits -> ready.tryComplete());
+        discovery
+                .run()
+                .compose(this::begin)
+                .onSuccess(begun -> ready.tryComplete())
+                .onFailure(failure -> {
+                    if (!ready.tryFail(failure)) {
+                        listener.fatal(failure);
+                    }
+                });
+        return ready.future();
+    }
+
+    private Future<Void> begin(Arrival.Start start) {
+        Promise<StartingState> read = Promise.promise();
+        loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
+        return read.future().compose(starting -> {
+            coordinator = new CoordinatorService(
+                    config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
+            coordinator.matters().on(StatusMessages.GetStatus.class, get -> status());
+            fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
+            return coordinator.start(timers);
+        });
+    }
+
+    /** What a move asks of a node. The real status comes from the metrics, which a simulated node does not have. */
+    private Future<NodeStatus> status() {
+        return ports.bus()
+                .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
+                .map(stats -> new NodeStatus(
+                        NodeStatus.UP,
+                        null,
+                        null,
+                        topology().epoch(),
+                        (long) stats.keys(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        voting()));
+    }
+
+    private void snapshotEvery(long millis) {
+        loop.after(millis, () -> {
+            if (status == Status.UP) {
+                ports.bus()
+                        .ask(new StorageMessages.TakeSnapshot(), 3_600_000)
+                        .onComplete(taken -> snapshotEvery(millis));
+            }
+        });
+    }
+
+    public boolean isUp() {
+        return status == Status.UP;
+    }
+
+    /** The topology in force, null before the node knows it. */
+    public Topology topology() {
+        return view.topology();
+    }
+
+    /** Whether some reads are refused because ranges are still being received. */
+    public boolean isReceiving() {
+        return view.readGate().isClosed();
+    }
+
+    /** Null before it was made. */
+    public CoordinatorService coordinator() {
+        return coordinator;
+    }
+
+    /** Null while not all members know conditional writes. */
+    public VotingStatus voting() {
+        return coordinator == null ? null : coordinator.paxos().voters().status();
+    }
+
+    /** What {@code cluster status} says of a move; null when none is left. */
+    public MoveStatus moveStatus() {
+        return coordinator
+                .matters()
+                .answer(new CoordinatorMessages.GetCluster())
+                .result()
+                .move();
+    }
+
+    List<SimFront> fronts() {
+        return fronts;
+    }
+
+    public ClusterClock clock() {
+        return ports.clock();
+    }
+
+    public StorageService storage() {
+        return storage;
+    }
+
+    /** Whose forms the node writes; 0 before it knows. */
+    public int level() {
+        Levels levels = view.levels();
+        return levels == null ? 0 : levels.own().uses();
+    }
+
+    /** Asks the coordinator, as a client's request over HTTP does. */
+    public <A> Future<A> request(Question<A> question, long timeoutMillis) {
+        return busOfAnyServer().ask(question, timeoutMillis + REQUEST_GRACE_MILLIS);
+    }
+
+    /**
+     * Takes a call of another node, or a client's.
+     *
+     * @param reset what the caller hears when the process dies meanwhile
+     */
+    <T> void receive(Future<T> work, Consumer<Future<T>> done, Runnable reset) {
+        resets.add(reset);
+        work.onComplete(ended -> {
+            if (resets.remove(reset)) {
+                done.accept(work);
+            }
+        });
+    }
+
+    Future<Wire.Reply> answer(Wire.Call call) {
+        return calls.answer(call);
+    }
+
+    /** Stops from the roof down. */
+    Future<Void> stop() {
+        status = Status.STOPPING;
+        if (discovery != null) {
+            discovery.stop();
+        }
+        if (coordinator != null) {
+            coordinator.stop();
+        }
+        bus.close();
+        return storage == null
+                ? Future.succeededFuture()
+                : Future.future(
+                        closed -> storeThread.execute(() -> storage.close().onComplete(closed)));
+    }
+
+    /** The process is no more. */
+    void end(boolean callersHear) {
+        loop.end();
+        if (callersHear) {
+            resets.forEach(Runnable::run);
+        }
+        resets.clear();
+    }
+}

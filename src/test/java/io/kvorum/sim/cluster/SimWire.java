@@ -1,0 +1,115 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.peer.Wire;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.sim.runtime.SimLoop;
+import io.kvorum.sim.runtime.SimNetwork;
+import io.kvorum.sim.runtime.SimTime;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** How one simulated process calls the other nodes. */
+final class SimWire implements Wire {
+    private static final int PAGES_PER_CUT = 4;
+
+    private final String from;
+    private final SimBuild build;
+    private final SimLoop loop;
+    private final SimTime time;
+    private final SimNetwork network;
+    private final Function<String, SimNode> nodeAt;
+    private final WireSpy spy;
+    private int laterPages;
+
+    /** Sees every call that arrives and every reply that is sent. */
+    interface WireSpy {
+        void arrived(String to, Call call);
+
+        void replied(String from, Call call, Reply reply);
+    }
+
+    /**
+     * @param build that calls
+     * @param nodeAt the node at an address, null where there never was one
+     */
+    SimWire(
+            String from,
+            SimBuild build,
+            SimLoop loop,
+            SimTime time,
+            SimNetwork network,
+            Function<String, SimNode> nodeAt,
+            WireSpy spy) {
+        this.from = from;
+        this.build = build;
+        this.loop = loop;
+        this.time = time;
+        this.network = network;
+        this.nodeAt = nodeAt;
+        this.spy = spy;
+    }
+
+    @Override
+    public Future<Reply> call(Call call) {
+        Promise<Reply> answer = Promise.promise();
+        SimTime.Cancel timeout = time.after(
+                TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis()),
+                () -> loop.run(
+                        () -> answer.tryFail(new TimeoutException("no reply within " + call.timeoutMillis() + " ms"))));
+        answer.future().onComplete(done -> timeout.cancel());
+        SimNode node = nodeAt.apply(call.address());
+        if (node == null) {
+            loop.later(() -> answer.tryFail(new ConnectException("nobody was ever at " + call.address())));
+            return answer.future();
+        }
+        String to = node.id();
+        network.deliverCall(from, to, call, () -> {
+            if (!node.isRunning()) {
+                back(to, () -> answer.tryFail(new ConnectException("Connection refused")));
+                return;
+            }
+            if (node.build() == SimBuild.RELEASED
+                    && call.path().equals(PeerCalls.BUCKET_DIGESTS.route().path())) {
+                back(
+                        to,
+                        () -> answer.tryFail(
+                                new KvorumException(FailureCode.NO_SUCH_ROUTE, "There is no " + call.path())));
+                return;
+            }
+            boolean silent = build == SimBuild.RELEASED || node.build() == SimBuild.RELEASED;
+            Call heard = silent ? ReleasedSpeech.of(call) : call;
+            spy.arrived(to, heard);
+            node.receive(
+                    heard,
+                    reply -> {
+                        Reply told = silent ? ReleasedSpeech.of(reply) : reply;
+                        spy.replied(to, heard, told);
+                        back(
+                                to,
+                                cuts(call)
+                                        ? () -> answer.tryFail(new IOException("Connection was closed"))
+                                        : () -> answer.tryComplete(told));
+                    },
+                    () -> back(to, () -> answer.tryFail(new IOException("Connection reset by peer"))));
+        });
+        return answer.future();
+    }
+
+    /** Transfers are too short to meet the faults of a run often. Only those of {@link Tuning#asIfLarge} have a second page. */
+    private boolean cuts(Call call) {
+        return call.path().equals(PeerCalls.TRANSFER.route().path())
+                && call.body().toJsonObject().containsKey("cursor")
+                && ++laterPages % PAGES_PER_CUT == 0;
+    }
+
+    private void back(String to, Runnable arrival) {
+        network.deliver(to, from, () -> loop.run(arrival));
+    }
+}

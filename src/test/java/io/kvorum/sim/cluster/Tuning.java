@@ -1,0 +1,99 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.table.MemorySettings;
+import java.util.Random;
+
+/**
+ * What load and hardware decide in production, scaled down to the few clients and keys of a simulation. Drawn from a random source of
+ * its own: under {@link #NONE} a seed gives the same run whatever is drawn here, so seeds that are pinned to a bug run that way.
+ *
+ * @param frontLoops of each node; 0 when the home loop does everything
+ * @param memory of each node until the faults end
+ * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts
+ */
+public record Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent, ScanLimits scans) {
+    public static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
+
+    /** An idle node with one loop and ample memory. */
+    public static final Tuning NONE = new Tuning(BusyThresholds.DEFAULT, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
+
+    public static final int PAGE_RECORDS = 4;
+
+    /** Values must outweigh their clocks, which may grow in a full memory too. */
+    private static final String PADDING = ".".repeat(400);
+
+    /** Each holds about four padded records. */
+    private static final int SLAB_BYTES = 2_048;
+
+    private static final int QUEUE_BYTES = 12_000;
+
+    /** Half of all clusters are busy, half have front loops, and a third have a small memory. Half of the rest use the disk engine. */
+    public static Tuning draw(long seed) {
+        Random random = new Random(~seed * Upgrade.SPREAD);
+        BusyThresholds busy = random.nextBoolean()
+                ? new BusyThresholds(
+                        random.nextInt(4) == 0 ? 2 : 1, 1 + random.nextInt(2), BusyThresholds.DEFAULT.sections())
+                : BusyThresholds.DEFAULT;
+        int frontLoops = random.nextBoolean() ? 2 + random.nextInt(2) : 0;
+        MemorySettings memory =
+                switch (random.nextInt(12)) {
+                    case 0 -> small(4_000, 0);
+                    case 1 -> small(8_000, 0);
+                    case 2 -> small(4_000, 2);
+                    case 3 -> small(4_000, 64);
+                    default -> AMPLE_MEMORY;
+                };
+        int diskPercent =
+                switch (random.nextInt(4)) {
+                    case 0 -> 100;
+                    case 1 -> 60;
+                    default -> 0;
+                };
+        Tuning tuning =
+                new Tuning(busy, frontLoops, memory, memory.equals(AMPLE_MEMORY) ? diskPercent : 0, ScanLimits.DEFAULT);
+        return seed % 7 >= 5 ? tuning.asIfLarge() : tuning;
+    }
+
+    /** Transfers take many pages, and anti-entropy splits sections, however few keys there are. */
+    public Tuning asIfLarge() {
+        return new Tuning(
+                new BusyThresholds(busy.writes(), busy.reads(), 0),
+                frontLoops,
+                memory,
+                diskPercent,
+                new ScanLimits(PAGE_RECORDS, 1));
+    }
+
+    private static MemorySettings small(long heapBytes, long slabsOffHeap) {
+        return new MemorySettings(heapBytes, QUEUE_BYTES, 0, slabsOffHeap * SLAB_BYTES, SLAB_BYTES);
+    }
+
+    /** For a run whose judges need most writes of new keys to succeed. */
+    public Tuning withAmpleMemory() {
+        return new Tuning(busy, frontLoops, AMPLE_MEMORY, diskPercent, scans);
+    }
+
+    /** The engine of a node's next start. Takes nothing from the random source in a cluster without the disk engine. */
+    EngineType engine(Random random) {
+        return diskPercent > 0 && random.nextInt(100) < diskPercent ? EngineType.DISK : EngineType.MEMORY;
+    }
+
+    /** Under {@link #NONE} no request waits for its quorum, as if each were short of time. */
+    NodeTimers timers() {
+        NodeTimers usual = NodeTimers.DEFAULT;
+        return equals(NONE) ? new NodeTimers(usual.tickMillis(), usual.farewellMillis(), 0) : usual;
+    }
+
+    public boolean hasSmallMemory() {
+        return !memory.equals(AMPLE_MEMORY);
+    }
+
+    /** What clients append to their values. */
+    public String padding() {
+        return hasSmallMemory() ? PADDING : "";
+    }
+}

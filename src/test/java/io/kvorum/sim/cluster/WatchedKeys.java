@@ -1,0 +1,12 @@
+package io.kvorum.sim.cluster;
+
+import java.util.List;
+
+/** The keys that the workload of watches writes and follows. */
+public final class WatchedKeys {
+    public static final String LOCK = "a/lock";
+    public static final List<String> ALL =
+            List.of("a/0", "a/b/0", LOCK, "a/1", "a/2", "a/3", "a/4", "a/5", "a/b/1", "a/b/2", "a/00", "b");
+
+    private WatchedKeys() {}
+}

@@ -1,0 +1,197 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.Question;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.Collections;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One client writes a key again and again, while others change when its value ends, through nodes whose clocks differ. {@code
+ * -Dends.seeds=N} runs more clusters.
+ */
+class ChangedEndsTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int WRITES = 40;
+    private static final String KEY = "session";
+
+    /** One cluster with its clients. */
+    private static final class Run {
+        private final Random random;
+        private final SimSettings settings;
+        private final SimCluster cluster;
+        private int written;
+        private int changed;
+        private boolean over;
+        /** What a client saw first that must not be; else null. */
+        private AssertionError wrong;
+
+        Run(long seed) {
+            random = new Random(seed);
+            settings = settings(random);
+            cluster = new SimCluster(
+                    settings, Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), seed, null);
+        }
+
+        /** Where every read meets every write, and one write of two stays. */
+        private static SimSettings settings(Random random) {
+            while (true) {
+                SimSettings drawn = SimSettings.draw(random);
+                QuorumSpec spec = drawn.spec();
+                if (drawn.policy() == ConflictPolicy.LWW && QuorumSpec.isStrict(spec.n(), spec.w(), spec.r())) {
+                    return drawn;
+                }
+            }
+        }
+
+        private SimNode anyNode() {
+            return cluster.nodes().get(random.nextInt(settings.nodes()));
+        }
+
+        private <A> void ask(Question<A> question, Consumer<Future<A>> answered) {
+            anyNode()
+                    .receive(
+                            question,
+                            SimSettings.TIMEOUT_MILLIS,
+                            answer -> {
+                                try {
+                                    answered.accept(answer);
+                                } catch (RuntimeException | AssertionError e) {
+                                    wrong = wrong == null ? new AssertionError(e) : wrong;
+                                }
+                            },
+                            () -> wrong = new AssertionError("a node went away"));
+        }
+
+        private long deadline() {
+            return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * 1_000_000;
+        }
+
+        private void write(ContextToken seen) {
+            if (written == WRITES) {
+                over = true;
+                return;
+            }
+            RequestOptions options = RequestOptions.NONE.with(RequestFields.CONTEXT, seen);
+            Value next = Value.text(Integer.toString(written + 1));
+            WriteRequest request = new WriteRequest(KEY, next, options, deadline(), false);
+            ask(new CoordinatorMessages.Write(request), answer -> {
+                assertThat(answer.succeeded()).as("%s", answer).isTrue();
+                written++;
+                pause(() -> write(ContextToken.of(answer.result().versioned())));
+            });
+        }
+
+        private void changeEnds() {
+            Expiry expiry = random.nextBoolean() ? Expiry.NEVER : Expiry.after(3_600_000);
+            RequestOptions options = RequestOptions.NONE.with(RequestFields.TTL, expiry);
+            ask(new CoordinatorMessages.Write(WriteRequest.ofPatch(KEY, options, deadline(), false)), this::endChanged);
+        }
+
+        private void endChanged(Future<WriteAnswer> answer) {
+            changed += answer.succeeded() ? 1 : 0;
+            if (!over) {
+                pause(this::changeEnds);
+            }
+        }
+
+        private void read(Consumer<Versioned> shown) {
+            int before = written;
+            ask(new CoordinatorMessages.Read(new ReadRequest(KEY, RequestOptions.NONE, deadline())), answer -> {
+                assertThat(answer.succeeded()).as("%s", answer).isTrue();
+                Versioned versioned = answer.result().versioned();
+                int found = versioned.values().isEmpty()
+                        ? 0
+                        : Integer.parseInt(versioned.values().get(0).value().asText());
+                assertThat(found).as("read %s", versioned).isGreaterThanOrEqualTo(before);
+                shown.accept(versioned);
+            });
+        }
+
+        private void keepReading() {
+            read(versioned -> {
+                if (!over) {
+                    pause(this::keepReading);
+                }
+            });
+        }
+
+        private void pause(Runnable next) {
+            cluster.time().after(random.nextInt(20_000_000), next);
+        }
+
+        int run() {
+            cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
+            assertThat(cluster.time().runUntil(this::isUp, 60 * SECOND)).isTrue();
+            // A node that was called while it still started counts as down until the next ping.
+            cluster.time().run(2 * SECOND);
+            for (SimNode node : cluster.nodes()) {
+                node.clock().skew((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
+            }
+            write(null);
+            changeEnds();
+            changeEnds();
+            keepReading();
+            boolean ended = cluster.time().runUntil(() -> over || wrong != null, 600 * SECOND);
+            requireRight();
+            cluster.history().verify();
+            assertThat(ended)
+                    .as("the writer ended, after %s writes and %s changes", written, changed)
+                    .isTrue();
+            cluster.time().run(5 * SECOND);
+            Versioned[] last = new Versioned[1];
+            read(versioned -> last[0] = versioned);
+            cluster.time().run(5 * SECOND);
+            requireRight();
+            assertThat(last[0].values()).hasSize(1);
+            cluster.history().verify();
+            return changed;
+        }
+
+        private void requireRight() {
+            if (wrong != null) {
+                throw wrong;
+            }
+        }
+
+        private boolean isUp() {
+            return cluster.nodes().stream()
+                    .limit(settings.nodes())
+                    .allMatch(node -> node.isUp() && node.process().level() == SimBuild.HIGHEST);
+        }
+    }
+
+    @Test
+    @Tag("seeds")
+    void a_change_of_the_end_never_brings_an_older_value_back() {
+        for (long seed = 1; seed <= Long.getLong("ends.seeds", 2); seed++) {
+            int changed;
+            try {
+                changed = new Run(seed).run();
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
+            }
+            assertThat(changed).as("changes of seed %s", seed).isPositive();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Scripted schedules of expiring values and wrong clocks. */
+package io.kvorum.sim.expiry;

@@ -1,0 +1,108 @@
+package io.kvorum.sim.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.CoordinatorMessages.MemberView;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.version.Expiry;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two of three new nodes found a cluster, and the third one comes later. */
+class FoundingTest {
+    private static final RequestOptions ENDING = RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(3_600_000));
+
+    private final MemberScript script = MemberScript.beforeFirstStart();
+
+    private void awaitHighestLevel(int... nodes) {
+        script.until("the highest level", () -> Arrays.stream(nodes)
+                .allMatch(at -> script.node(at).process().level() == SimBuild.HIGHEST));
+    }
+
+    private List<String> reachedBy(int at) {
+        return script.must(at, new CoordinatorMessages.GetCluster()).members().stream()
+                .filter(MemberView::reachable)
+                .map(view -> view.member().id())
+                .toList();
+    }
+
+    /** A node that comes late enough finds a member list, and so is no founder itself. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 3_000, 20_000})
+    void they_start_at_their_level_and_only_conditions_wait_for_the_third(long millisApart) {
+        script.node(1).start();
+        script.pass(millisApart);
+        script.start(1, 2);
+        awaitHighestLevel(1, 2);
+        script.pass(2_000);
+
+        for (int at = 1; at <= 2; at++) {
+            assertThat(script.put(at, "session", "Ada", ENDING)).isEqualTo("written");
+            assertThat(script.create(at, "lock", "early"))
+                    .startsWith("voters_unavailable")
+                    .contains("waits for node3");
+        }
+
+        script.start(3);
+        script.awaitVoters(1, 2, 3);
+        assertThat(script.create(3, "lock", "late")).isEqualTo("created");
+    }
+
+    @Test
+    void the_level_outlasts_a_loss_of_power() {
+        script.start(1, 2);
+        awaitHighestLevel(1, 2);
+        script.kill(1, 2);
+        script.start(1, 2);
+        script.pass(2_000);
+
+        assertThat(script.put(1, "session", "Ada", ENDING)).isEqualTo("written");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "HELD"})
+    void a_founder_that_speaks_less_holds_the_cluster_back(SimBuild older) {
+        script.node(2).exchange(older);
+        script.start(1, 2);
+        script.pass(2_000);
+
+        assertThat(script.put(1, "text", "Ada")).isEqualTo("written");
+        assertThat(script.put(1, "session", "Ada", ENDING))
+                .startsWith("level_not_reached")
+                .contains("node2");
+    }
+
+    /** The two have lost their disks, and cannot know that there was a cluster. */
+    @Test
+    void an_older_member_that_was_down_meanwhile_counts_as_down_until_it_is_upgraded() {
+        script.node(3).exchange(SimBuild.RELEASED);
+        script.start(1, 2, 3);
+        script.pass(2_000);
+        script.kill(1, 2);
+        script.node(1).wipe();
+        script.node(2).wipe();
+        script.drop("[12]>3 .*|3>.*");
+        script.start(1, 2);
+        awaitHighestLevel(1, 2);
+
+        script.drop("");
+        script.pass(10_000);
+        assertThat(reachedBy(1)).containsExactly("node1", "node2");
+        assertThat(script.put(1, "session", "Ada", ENDING)).isEqualTo("written");
+        script.pass(10_000);
+        assertThat(script.node(3).held("session")).isNull();
+
+        script.kill(3);
+        script.node(3).exchange(SimBuild.TODAY);
+        script.start(3);
+        script.awaitVoters(1, 2, 3);
+        script.until("the record at node3", () -> script.node(3).held("session") != null);
+    }
+}

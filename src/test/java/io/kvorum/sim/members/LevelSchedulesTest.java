@@ -1,0 +1,62 @@
+package io.kvorum.sim.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.sim.cluster.SimBuild;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The node that held the level back is removed. The level rises, and the members refuse its calls before they have its keys. */
+class LevelSchedulesTest {
+    private final MemberScript script = MemberScript.beforeFirstStart(4, new QuorumSpec(3, 1, 3));
+    /** Node 1 takes it over from node 4. */
+    private final String key = script.keyOf(4, 2, 3, 4);
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "HELD"})
+    void removed_node_hands_over_its_keys_after_the_level_has_risen(SimBuild older) {
+        writeOnlyAtNode4(older);
+        script.drop("4>. replicate|.>4 (fetch|transfer)");
+        removeNode4();
+        script.drop("");
+
+        assertKeyArrives();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "HELD"})
+    void node_that_restarted_and_never_hears_of_its_removal_hands_over_its_keys(SimBuild older) {
+        writeOnlyAtNode4(older);
+        script.drop("4>. .*|.>4 .*");
+        script.kill(4);
+        script.start(4);
+        removeNode4();
+        script.drop("");
+
+        assertKeyArrives();
+        assertThat(script.node(4).process().topology().isMember("node4")).isTrue();
+    }
+
+    private void writeOnlyAtNode4(SimBuild build) {
+        script.node(4).exchange(build);
+        script.start(1, 2, 3, 4);
+        script.pass(2_000);
+        script.drop("4>. replicate|.>4 fetch");
+        assertThat(script.put(4, key, "value")).isEqualTo("written");
+    }
+
+    private void removeNode4() {
+        script.leave(1, 4);
+        script.pass(2_000);
+        assertThat(script.node(1).process().level()).isEqualTo(SimBuild.HIGHEST);
+        assertThat(script.node(1).held(key)).isNull();
+    }
+
+    private void assertKeyArrives() {
+        script.until("all members hold their keys", () -> IntStream.rangeClosed(1, 3)
+                .noneMatch(at -> script.node(at).process().isReceiving()));
+        assertThat(script.node(1).state(key).values()).hasSize(1);
+    }
+}

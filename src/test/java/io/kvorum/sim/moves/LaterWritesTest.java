@@ -1,0 +1,48 @@
+package io.kvorum.sim.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.check.History;
+import io.kvorum.check.Seen;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.version.Versioned;
+import org.junit.jupiter.api.Test;
+
+class LaterWritesTest {
+    private final MoveScript script = MoveScript.of(3);
+    private final History history = script.cluster().history();
+
+    private String write() {
+        script.cluster().later().begin();
+        script.until("a write of a later build", () -> history.counts().acknowledged() > 0);
+        script.cluster().later().end();
+        return history.keys().get(0);
+    }
+
+    private void readNothing(String key) {
+        history.read(key, 2).answered(Seen.of(Versioned.empty()), true);
+        history.verify();
+    }
+
+    @Test
+    void reads_must_see_a_write_that_a_cluster_at_rest_took() {
+        String key = write();
+
+        assertThatThrownBy(() -> readNothing(key)).hasMessageContaining(Promise.READS_SEE_ACKNOWLEDGED_WRITES.text());
+    }
+
+    @Test
+    void reads_may_miss_a_write_that_skipped_the_next_replicas_which_no_coordinator_does() {
+        script.wish(1, 4, 5);
+        script.copyButHoldSwitch();
+        script.client().put(2, "coordinated", "v");
+        String key = write();
+
+        assertThat(script.holders("coordinated", "v", 4, 5)).isNotEmpty();
+        assertThat(script.node(4).held(key)).isNull();
+        assertThat(script.node(5).held(key)).isNull();
+        assertThatCode(() -> readNothing(key)).doesNotThrowAnyException();
+    }
+}

@@ -1,0 +1,101 @@
+package io.kvorum.sim.moves;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.Question;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.ETags;
+import io.kvorum.request.ListEntry;
+import io.kvorum.request.ListRequest;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Value;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** A client's requests to the nodes of a {@link MoveScript}. Those that wait yield the answer as text, or the failure's code and detail. */
+public record MoveClient(MoveScript script) {
+    static final String WRITTEN = "written";
+    static final String ABSENT = "absent";
+    public static final RequestOptions IF_ABSENT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
+    public static final RequestOptions LINEARIZABLE =
+            RequestOptions.NONE.with(RequestFields.R, QuorumLevel.LINEARIZABLE);
+    static final RequestOptions FROM_ALL = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
+
+    private static final long TIMEOUT_MILLIS = 1_000;
+    private static final int LISTED = 1_000;
+
+    /** The values, sorted and joined by a plus. */
+    static String text(Versioned state) {
+        return state.values().isEmpty()
+                ? ABSENT
+                : state.values().stream()
+                        .map(one -> one.value().asText())
+                        .sorted()
+                        .collect(Collectors.joining("+"));
+    }
+
+    String put(int at, String key, String value) {
+        return put(at, key, value, RequestOptions.NONE);
+    }
+
+    public String put(int at, String key, String value, RequestOptions options) {
+        return script.outcome(write(at, key, value, options).map(WRITTEN));
+    }
+
+    String delete(int at, String key) {
+        return put(at, key, null);
+    }
+
+    String get(int at, String key) {
+        return get(at, key, RequestOptions.NONE);
+    }
+
+    public String get(int at, String key, RequestOptions options) {
+        return script.outcome(read(at, key, options));
+    }
+
+    /** All keys, joined by commas. */
+    String keys(int at) {
+        return script.outcome(list(at, ""));
+    }
+
+    /** @param value null for a delete */
+    Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
+        WriteRequest request =
+                new WriteRequest(key, value == null ? null : Value.text(value), options, deadline(), false);
+        return ask(at, new CoordinatorMessages.Write(request));
+    }
+
+    /** Adds 1, which takes a round, and yields the sum. */
+    Future<String> add(int at, String key) {
+        WriteRequest request =
+                WriteRequest.ofPatch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline(), false);
+        return ask(at, new CoordinatorMessages.Write(request)).map(answer -> text(answer.versioned()));
+    }
+
+    Future<String> read(int at, String key, RequestOptions options) {
+        return ask(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
+                .map(answer -> text(answer.versioned()));
+    }
+
+    Future<String> list(int at, String prefix) {
+        ListRequest request =
+                new ListRequest(RequestOptions.NONE.with(RequestFields.PREFIX, prefix), null, LISTED, deadline());
+        return ask(at, new CoordinatorMessages.ListKeys(request))
+                .map(page -> page.entries().stream().map(ListEntry::key).collect(Collectors.joining(",")));
+    }
+
+    /** Waits a little longer than the deadline, to hear the node's own verdict. */
+    private <A> Future<A> ask(int at, Question<A> question) {
+        return script.ask(at, question, TIMEOUT_MILLIS + 100);
+    }
+
+    private long deadline() {
+        return script.cluster().time().nowNanos() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+    }
+}

@@ -1,0 +1,251 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveClient.ABSENT;
+import static io.kvorum.sim.moves.MoveClient.FROM_ALL;
+import static io.kvorum.sim.moves.MoveClient.WRITTEN;
+import static io.kvorum.sim.moves.MoveScript.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import io.kvorum.version.Expiry;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a move does with the records: which it copies from whom, and which must not be removed or come back. */
+class MoveRecordSchedulesTest {
+    private static final String KEY = "key";
+    private static final String ONE_COPY = "{\"quorum\":{\"n\":1}}";
+    /** By then cleanup and forgetting have walked over all records. */
+    private static final long WALK_MILLIS = 11_000;
+
+    private static final long PURGE_MILLIS = (SimSettings.SHORT_KEEP_SECONDS + 20) * 1_000L;
+
+    @Test
+    void newcomer_copies_from_every_present_replica() {
+        MoveScript script = MoveScript.of(3);
+        script.plant(KEY, "v", 2, 3);
+        script.wish(1, 2, 4);
+        script.hold("4>[23] transfer");
+        script.reach(Stage.COPYING);
+        script.pass(200);
+        assertThat(script.status(1)).as("what the switch waits for").isNotNull();
+        assertThat(script.status(1).waitsFor()).isEqualTo(ids(4));
+
+        script.release();
+        script.awaitMembers(1, 2, 4);
+        assertThat(script.holders(KEY, "v", 1, 2, 4)).containsExactly(2, 4);
+    }
+
+    @Test
+    void source_gives_no_keys_before_it_knows_of_the_move() {
+        MoveScript script = MoveScript.of(3);
+        script.wish(1, 4, 5);
+        script.reach(Stage.BEGIN_PROPOSED);
+        script.drop("[23]>[145] .*|[23]>. prepare|[145]>[23] (?!transfer).*");
+        script.reach(Stage.COPYING);
+        script.pass(100);
+        assertThat(script.client().put(2, KEY, "v")).isEqualTo(WRITTEN);
+        assertThat(script.topology(2).layout().isMoving()).isFalse();
+
+        script.drop("");
+        script.awaitMembers(1, 4, 5);
+        assertThat(script.holders(KEY, "v", 4, 5)).containsExactly(4, 5);
+    }
+
+    @Tag("long")
+    @Test
+    void departed_node_reads_an_old_value_that_the_next_replicas_lack() {
+        MoveScript script = new MoveScript(4)
+                .configure(MoveScript.PURGING)
+                .configure("{\"repair\":\"blocking\"}")
+                .found();
+        script.wish(1, 2, 3);
+        script.awaitMembers(1, 2, 3);
+        script.plant(KEY, "v", 1, 2, 3);
+        script.pass(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
+        script.hold(".* transfer");
+        script.wish(1, 5, 6);
+        script.reach(Stage.COPYING);
+        script.pass(10);
+        script.drop("4>. repair");
+        assertThat(script.client().get(4, KEY)).isNotEqualTo("v");
+        assertThat(script.holders(KEY, "v", 5, 6))
+                .as("who took the value from node 4")
+                .isEmpty();
+        script.drop("");
+
+        assertThat(script.client().get(4, KEY)).isEqualTo("v");
+        assertThat(script.holders(KEY, "v", 5, 6)).isNotEmpty();
+    }
+
+    @Test
+    void member_keeps_its_copies_while_the_switch_takes_long() {
+        MoveScript script = new MoveScript(2).configure(ONE_COPY).found();
+        String key = script.keyWhose(1, ids(2)::equals);
+        script.plant(key, "v", 2);
+        script.wish(1);
+        script.copyButHoldSwitch();
+        script.pass(WALK_MILLIS);
+        script.release();
+
+        script.awaitMembers(1);
+        assertThat(script.client().get(1, key)).isEqualTo("v");
+    }
+
+    @Test
+    void plain_writes_and_rounds_of_one_key_follow_each_other_through_a_move() {
+        MoveScript script = MoveScript.of(3);
+        MoveClient client = script.client();
+        script.plant(KEY, "10", 1, 2);
+        script.wish(3, 4, 5);
+        script.hold(".* transfer");
+        script.reach(Stage.COPYING);
+        assertThat(script.outcome(client.add(4, KEY))).isEqualTo("11");
+        assertThat(client.get(5, KEY)).isEqualTo("11");
+        assertThat(client.put(2, KEY, "20")).isEqualTo(WRITTEN);
+        script.release();
+        script.reach(Stage.SWITCH_PROPOSED);
+        assertThat(script.outcome(client.add(1, KEY))).isEqualTo("21");
+        assertThat(client.get(2, KEY)).isEqualTo("21");
+        assertThat(client.put(1, KEY, "30")).isEqualTo(WRITTEN);
+
+        script.awaitMembers(3, 4, 5);
+        script.kill(1, 2, 3);
+        assertThat(script.outcome(client.add(5, KEY))).isEqualTo("31");
+        assertThat(client.get(4, KEY)).isEqualTo("31");
+    }
+
+    @Test
+    void deletes_and_ends_from_before_and_during_a_move_hold_after_it() {
+        MoveScript script = MoveScript.of(3);
+        MoveClient client = script.client();
+        List.of("before", "during", "ending").forEach(key -> script.plant(key, "v", 1, 2, 3));
+        script.pass(1);
+        script.hold(".>3 replicate");
+        assertThat(client.delete(1, "before")).isEqualTo(WRITTEN);
+        assertThat(client.put(1, "ending", "w", ending(5_000))).isEqualTo(WRITTEN);
+        script.hold("");
+        script.wish(3, 4, 5);
+        script.copyButHoldSwitch();
+        assertThat(client.delete(2, "during")).isEqualTo(WRITTEN);
+        script.hold("");
+        script.awaitMembers(3, 4, 5);
+        script.kill(1, 2, 5);
+
+        assertThat(client.keys(3)).isEqualTo("ending");
+        script.pass(5_000);
+        assertThat(client.keys(3)).isEmpty();
+    }
+
+    private static RequestOptions ending(long millis) {
+        return RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(millis));
+    }
+
+    @Test
+    void siblings_from_before_and_during_a_move_all_stay() {
+        MoveScript script =
+                new MoveScript(3).configure("{\"conflicts\":\"siblings\"}").found();
+        script.plant(KEY, "a", 1, 2);
+        script.plant(KEY, "b", 2, 3);
+        script.wish(3, 4, 5);
+        script.copyButHoldSwitch();
+        assertThat(script.client().put(1, KEY, "c")).isEqualTo(WRITTEN);
+        script.release();
+        script.awaitMembers(3, 4, 5);
+        script.kill(1, 2, 3);
+
+        assertThat(script.client().get(4, KEY)).isEqualTo("a+b+c");
+    }
+
+    @Test
+    void hint_for_a_newcomer_is_delivered_after_the_switch() {
+        MoveScript script =
+                new MoveScript(3).configure("{\"limits\":{\"hintRecords\":10}}").found();
+        script.wish(1, 2, 4);
+        script.copyButHoldSwitch();
+        script.drop(".>4 replicate");
+        assertThat(script.client().put(1, KEY, "v")).isEqualTo(WRITTEN);
+        script.release();
+        script.awaitMembers(1, 2, 4);
+        assertThat(script.holders(KEY, "v", 4)).isEmpty();
+
+        script.drop(".* digests");
+        script.until("the hint", () -> script.node(4).held(KEY) != null);
+    }
+
+    @Tag("long")
+    @Test
+    void ended_value_is_forgotten_only_after_the_move() {
+        MoveScript script = MoveScript.of(3);
+        assertThat(script.client().put(1, KEY, "v", ending(2_000))).isEqualTo(WRITTEN);
+        script.wish(1, 2, 4);
+        script.copyButHoldSwitch();
+        script.pass(2 * WALK_MILLIS);
+        assertThat(script.holders(KEY, "v", 1, 2, 3, 4)).hasSize(4);
+
+        script.release();
+        script.until("forgetting", () -> script.holders(KEY, "v", 1, 2, 4).isEmpty());
+    }
+
+    @Test
+    void tombstone_that_a_newcomer_missed_is_not_purged_during_the_move() {
+        MoveScript script = new MoveScript(2).configure(MoveScript.PURGING).found();
+        script.plant(KEY, "v", 1, 2);
+        script.start(3);
+        script.copyButHoldSwitch();
+        script.drop(".>3 replicate");
+        assertThat(script.client().delete(1, KEY)).isEqualTo(WRITTEN);
+        script.pass(PURGE_MILLIS);
+        script.drop("");
+        script.release();
+
+        script.awaitMembers(1, 2, 3);
+        assertThat(script.client().get(3, KEY, FROM_ALL)).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back() {
+        MoveScript script = new MoveScript(2).configure(MoveScript.PURGING).found();
+        script.plant(KEY, "v", 1, 2);
+        script.drop("3>2 transfer");
+        script.start(3);
+        script.until("the copy from node 1", () -> script.node(3).held(KEY) != null);
+        script.kill(3);
+        script.drop("");
+        assertThat(script.client().delete(1, KEY)).isEqualTo(WRITTEN);
+        script.until(
+                "the purge",
+                () -> script.node(1).held(KEY) == null && script.node(2).held(KEY) == null);
+
+        script.start(3);
+        script.awaitMembers(1, 2, 3);
+        assertThat(script.client().get(3, KEY, FROM_ALL)).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void dropped_member_that_is_named_again_brings_no_purged_key_back() {
+        MoveScript script = new MoveScript(3)
+                .configure(MoveScript.PURGING)
+                .configure("{\"quorum\":{\"n\":2}}")
+                .found();
+        String key = script.keyWhose(1, replicas -> replicas.contains("node3"));
+        assertThat(script.client().put(1, key, "v")).isEqualTo(WRITTEN);
+        script.wish(1, 2);
+        script.awaitMembers(1, 2);
+        assertThat(script.holders(key, "v", 3)).containsExactly(3);
+        script.kill(3);
+        assertThat(script.client().delete(1, key)).isEqualTo(WRITTEN);
+        script.until(
+                "the purge",
+                () -> script.node(1).held(key) == null && script.node(2).held(key) == null);
+
+        script.start(3);
+        script.wish(1, 2, 3);
+        script.awaitMembers(1, 2, 3);
+        assertThat(script.client().get(3, key, FROM_ALL)).isEqualTo(ABSENT);
+    }
+}

@@ -1,0 +1,258 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
+import static io.kvorum.sim.moves.MoveClient.LINEARIZABLE;
+import static io.kvorum.sim.moves.MoveClient.WRITTEN;
+import static io.kvorum.sim.moves.MoveScript.cutAround;
+import static io.kvorum.sim.moves.MoveScript.ids;
+import static io.kvorum.sim.moves.MoveScript.quorum;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Requests that meet a move, mostly the one from the members 1, 2, 3 to 3, 4, 5. */
+class MoveRequestSchedulesTest {
+    private static final String KEY = "key";
+
+    private final MoveScript script = MoveScript.of(3);
+    private final MoveClient client = script.client();
+
+    private void stopBeforeTheSwitch() {
+        script.wish(3, 4, 5);
+        script.copyButHoldSwitch();
+    }
+
+    /** Node 3 elects the switch and tells 4 and 5. The nodes 1 and 2 are cut off before they hear of it, and elect nothing themselves. */
+    private void switchUnknownTo1And2() {
+        stopBeforeTheSwitch();
+        script.drop("[12]>. prepare|[12]>[345] .*|[345]>[12] (?!prepare|elect).*");
+        script.hold("");
+        script.until("the switch", () -> IntStream.of(3, 4, 5)
+                .allMatch(at -> script.node(at).votes() && script.topology(at).isMember("node5")));
+        assertThat(script.topology(1).layout().isMoving()).isTrue();
+    }
+
+    @Test
+    void write_needs_its_quorum_of_the_next_replicas() {
+        stopBeforeTheSwitch();
+        script.drop(".>[45] replicate");
+
+        assertThat(client.put(1, KEY, "v")).startsWith("outcome_unknown");
+    }
+
+    @Test
+    void write_needs_its_quorum_of_the_present_replicas() {
+        stopBeforeTheSwitch();
+        script.drop(".>[12] replicate");
+
+        assertThat(client.put(3, KEY, "v")).startsWith("outcome_unknown");
+    }
+
+    @Test
+    void read_and_list_during_the_copy_see_what_only_present_replicas_hold() {
+        script.plant(KEY, "v", 1, 2);
+        script.plant("listed", "v", 1, 2);
+        script.hold(".* transfer|.>[12] (fetch|keys)");
+        script.wish(3, 4, 5);
+        script.reach(Stage.COPYING);
+        script.pass(10);
+        Future<String> read = client.read(4, KEY, RequestOptions.NONE);
+        Future<String> list = client.list(5, "listed");
+        script.pass(100);
+        script.release();
+
+        assertThat(script.outcome(read)).isEqualTo("v");
+        assertThat(script.outcome(list)).isEqualTo("listed");
+    }
+
+    @Test
+    void node_that_has_not_heard_of_the_switch_reads_nothing_old() {
+        script.plant(KEY, "old", 1, 2, 3);
+        switchUnknownTo1And2();
+        assertThat(client.put(4, KEY, "new")).isEqualTo(WRITTEN);
+
+        assertThat(client.get(1, KEY)).startsWith("read_quorum_unavailable");
+    }
+
+    @Test
+    void node_that_has_not_heard_of_the_switch_lists_nothing_old() {
+        switchUnknownTo1And2();
+        assertThat(client.put(4, KEY, "new")).isEqualTo(WRITTEN);
+
+        assertThat(client.keys(1)).startsWith("read_quorum_unavailable");
+    }
+
+    @Test
+    void both_sides_of_a_switch_cannot_win_one_lock() {
+        switchUnknownTo1And2();
+        assertThat(client.put(4, KEY, "first", IF_ABSENT)).isEqualTo(WRITTEN);
+
+        assertThat(client.put(1, KEY, "second", IF_ABSENT)).startsWith("voters_unavailable");
+        script.drop("");
+        script.awaitMembers(3, 4, 5);
+        assertThat(client.get(5, KEY, LINEARIZABLE)).isEqualTo("first");
+    }
+
+    @Test
+    void look_needs_a_majority_of_the_next_replicas() {
+        stopBeforeTheSwitch();
+        script.drop(".>[45] look");
+
+        assertThat(client.get(1, KEY, LINEARIZABLE)).startsWith("voters_unavailable");
+    }
+
+    @Test
+    void reservation_needs_a_majority_of_the_next_replicas() {
+        stopBeforeTheSwitch();
+        script.drop(".>[45] reserve");
+
+        assertThat(client.put(1, KEY, "v", IF_ABSENT)).startsWith("voters_unavailable");
+        assertThat(script.holders(KEY, "v", 1, 2, 3, 4, 5)).isEmpty();
+    }
+
+    @Test
+    void write_of_a_round_needs_a_majority_of_the_next_replicas() {
+        stopBeforeTheSwitch();
+        script.drop(".>[45] accept");
+
+        assertThat(client.put(1, KEY, "v", IF_ABSENT)).startsWith("outcome_unknown");
+    }
+
+    /** Node 3 leaves, and sleeps while 1 and 2 are replaced. They keep what they had. Returns a key for which node 3 asks them first. */
+    private String sleepThroughMove() {
+        script.wish(1, 2, 4);
+        script.awaitMembers(1, 2, 4);
+        String key = script.keyWhose(3, ids(1, 2, 4)::equals);
+        script.plant(key, "old", 1, 2, 4);
+        script.pass(1_000);
+        script.node(3).pause();
+        script.wish(4, 5, 6);
+        script.awaitMembers(4, 5, 6);
+        script.drop(".>4 (replicate|fetch|keys)");
+        return key;
+    }
+
+    @Test
+    void read_of_a_coordinator_that_slept_through_a_move_begins_again() {
+        String key = sleepThroughMove();
+        assertThat(client.put(5, key, "new")).isEqualTo(WRITTEN);
+        Future<String> read = client.read(3, key, RequestOptions.NONE);
+        script.node(3).resume();
+
+        assertThat(script.outcome(read)).isEqualTo("new");
+    }
+
+    @Tag("long")
+    @Test
+    void list_of_a_coordinator_that_slept_through_a_move_begins_again() {
+        sleepThroughMove();
+        assertThat(client.put(5, "later", "v")).isEqualTo(WRITTEN);
+        Future<String> list = client.list(3, "later");
+        script.node(3).resume();
+
+        assertThat(script.outcome(list)).isEqualTo("later");
+    }
+
+    @Tag("long")
+    @Test
+    void write_of_a_coordinator_that_slept_through_a_move_reaches_the_new_replicas() {
+        sleepThroughMove();
+        script.drop("");
+        Future<String> write = client.write(3, KEY, "new", RequestOptions.NONE).map(WRITTEN);
+        script.node(3).resume();
+
+        assertThat(script.outcome(write)).isEqualTo(WRITTEN);
+        assertThat(script.holders(KEY, "new", 4, 5, 6)).hasSizeGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void write_that_outlasts_a_move_is_acknowledged_by_the_new_replicas() {
+        script.wish(3, 4, 5);
+        script.reach(Stage.BEGIN_PROPOSED);
+        script.hold("2>[13] replicate");
+        Future<WriteAnswer> write = client.write(2, KEY, "v", RequestOptions.NONE);
+        script.awaitMembers(3, 4, 5);
+        assertThat(write.isComplete()).isFalse();
+        script.release();
+
+        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(write.result().evidence().nodes()).hasSize(2).isSubsetOf(ids(3, 4, 5));
+    }
+
+    /** The write reaches node 2 while that saves the move, and waits for the disk behind it. Only the answer can tell node 3 of the move. */
+    @Test
+    void write_that_a_replica_stores_just_after_the_move_needs_the_next_replicas() {
+        script.wish(1, 4, 5);
+        script.reach(Stage.BEGIN_PROPOSED);
+        script.hold("[145]>[23] .*|[23]>[145] .*|2>3 .*|3>2 (?!replicate).*");
+        script.reach(Stage.BEGUN);
+        script.node(2).slowDisk(TimeUnit.MILLISECONDS.toNanos(100));
+        script.ask(2, new CoordinatorMessages.Learn(script.topology(1)), 1_000);
+        Future<WriteAnswer> write = client.write(3, KEY, "v", RequestOptions.NONE);
+        script.until("the move", () -> script.topology(2).layout().isMoving());
+        assertThat(script.holders(KEY, "v", 2)).isEmpty();
+        script.node(2).slowDisk(0);
+        script.until("the write", () -> !script.holders(KEY, "v", 2).isEmpty());
+        script.pass(10);
+
+        assertThat(write.isComplete()).as("acknowledged by 2 and 3 alone").isFalse();
+        script.release();
+        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(script.holders(KEY, "v", 1, 4, 5)).hasSizeGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void write_that_outlasts_the_disk_of_a_replica_that_took_it_is_brought_to_the_new_disk() {
+        assertThat(script.set(1, quorum(null, 3, 1))).isEqualTo("ok");
+        script.awaitMembers(1, 2, 3);
+        script.hold("1>3 replicate");
+        Future<WriteAnswer> write = client.write(1, KEY, "v", RequestOptions.NONE);
+        script.pass(50);
+        assertThat(script.holders(KEY, "v", 1, 2, 3)).containsExactly(1, 2);
+        script.restartOnEmptyDisk(2);
+        script.awaitMembers(1, 2, 3);
+        assertThat(write.isComplete()).isFalse();
+        script.release();
+
+        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        script.kill(1, 3);
+        assertThat(client.get(2, KEY)).isEqualTo("v");
+    }
+
+    @Test
+    void write_that_outlasts_a_change_of_w_needs_the_new_w() {
+        script.hold("1>. replicate");
+        Future<WriteAnswer> write = client.write(1, KEY, "v", RequestOptions.NONE);
+        assertThat(script.set(1, quorum(null, 3, 1))).isEqualTo("ok");
+        script.awaitMembers(1, 2, 3);
+        script.release();
+
+        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(write.result().evidence().nodes()).hasSize(3);
+    }
+
+    @Test
+    void node_that_lost_a_write_from_after_the_switch_does_not_answer_by_the_former_replicas() {
+        switchUnknownTo1And2();
+        script.plant(KEY, "v", 3, 4);
+        script.drop(".* prepare|" + cutAround("123"));
+        script.restartOnEmptyDisk(3);
+        script.pass(2_000);
+        script.drop("3>4 transfer|.>4 fetch|4>. replicate");
+        script.until("the switch", () -> script.topology(3).isMember("node5"));
+        script.pass(1_000);
+
+        assertThat(client.get(5, KEY)).startsWith("read_quorum_unavailable");
+        script.drop("");
+        script.awaitMembers(3, 4, 5);
+        assertThat(script.holders(KEY, "v", 3, 4)).containsExactly(3, 4);
+    }
+}

@@ -1,0 +1,192 @@
+package io.kvorum.sim.moves;
+
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.Topology;
+import io.kvorum.replication.moves.MoveStatus;
+import io.kvorum.sim.cluster.MoveHistory;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimProcess;
+import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.moves.MoveScenario.Step;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Plays a {@link MoveScenario}: one action of the operator after the other, under load and blows, until no move is left. */
+public final class MoveRun {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
+    private static final long LOOK_NANOS = 50 * MILLI;
+    /** Without faults a change ends within this time. With them the operator goes on to the next one then. */
+    private static final long PATIENCE_NANOS = 10 * SECOND;
+
+    private static final long HASTE_NANOS = 1_500 * MILLI;
+    private static final long IDLE_MILLIS = 10_000;
+
+    private final SimCluster cluster;
+    private final MoveScenario scenario;
+    private final MoveHistory moves;
+    private final MoveOperator operator;
+    private final MoveBlows blows;
+    private final MoveLoad load;
+
+    /** Configures the founders, and starts none. */
+    public MoveRun(SimCluster cluster, MoveScenario scenario, Random random) {
+        this.cluster = cluster;
+        this.scenario = scenario;
+        this.moves = cluster.moves();
+        this.operator = new MoveOperator(cluster, scenario, random);
+        this.blows = new MoveBlows(cluster, operator, random);
+        this.load = new MoveLoad(cluster, scenario, random);
+    }
+
+    public MoveLoad load() {
+        return load;
+    }
+
+    /**
+     * Runs the scenario to its end.
+     *
+     * @throws Violation when a promise was broken
+     */
+    public void play() {
+        cluster.log(scenario::toString);
+        require(this::haveAllRecovered, PATIENCE_NANOS, "The founders do not vote");
+        blows.recovered();
+        // A founder that was called before it was up counts as down until the next ping.
+        cluster.time().run(SECOND);
+        if (scenario.isCalm()) {
+            cluster.expectNoFailure();
+        }
+        blows.spreadLatencies();
+        moves.onMoment((moment, node) -> {
+            load.burst();
+            blows.reached(moment, node);
+        });
+        load.begin();
+        scenario.steps().forEach(this::play);
+        load.end();
+        require(load::isOver, FaultPlayer.RECOVERS_WITHIN, "Clients wait for ever");
+        if (load.watches() != null) {
+            load.watches().end();
+        }
+        cluster.nodes().forEach(moves::recall);
+        blows.mendAll();
+        settle();
+    }
+
+    private void play(Step step) {
+        if (step.pauseMillis() > IDLE_MILLIS) {
+            load.idle();
+        }
+        cluster.time().run(step.pauseMillis() * MILLI);
+        load.wake();
+        blows.aim(step.blows());
+        operator.act(step.action());
+        if (scenario.isCalm()) {
+            BooleanSupplier isOver = () -> operator.isDone() && haveAllRecovered();
+            // A newcomer that came just after a cancel may wait for others that the cancel has let go.
+            if (await(() -> isOver.getAsBoolean() || (!operator.hasGoal() && lacksMembers()), PATIENCE_NANOS)
+                    && !isOver.getAsBoolean()) {
+                operator.cancel();
+            }
+            if (!isOver.getAsBoolean()) {
+                require(isOver, PATIENCE_NANOS, step.action() + " does not end without faults");
+            }
+        } else if (await(
+                () -> operator.isDone() && haveAllRecovered(), step.isHasty() ? HASTE_NANOS : PATIENCE_NANOS)) {
+            blows.recovered();
+        } else {
+            operator.giveUp();
+        }
+        blows.aim(List.of());
+        if (scenario.isCalm() || scenario.settings().keepSeconds() > 0) {
+            operator.dropJoinFlags();
+        }
+        operator.stopDeparted();
+    }
+
+    /** A move that lacks only members is cancelled. Every other one has to end by itself. */
+    private void settle() {
+        operator.giveUp();
+        BooleanSupplier isOver = () -> operator.isDone() && haveAllCome();
+        require(
+                () -> isOver.getAsBoolean() || lacksMembers(),
+                FaultPlayer.RECOVERS_WITHIN,
+                "A move does not end after healing");
+        if (!isOver.getAsBoolean()) {
+            cluster.coverage().count("move cancelled for lack of members");
+            operator.cancel();
+            require(isOver, FaultPlayer.RECOVERS_WITHIN, "A move cannot be cancelled after healing");
+        }
+        operator.fitCopies();
+        require(isOver, FaultPlayer.RECOVERS_WITHIN, "N cannot be lowered after healing");
+    }
+
+    private boolean lacksMembers() {
+        return haveAllCome()
+                && statuses()
+                        .anyMatch(status -> status != null && status.detail().contains(", and there would be "));
+    }
+
+    /** Whether each node that was started has found the cluster, and knows all that any other does. */
+    private boolean haveAllCome() {
+        return cluster.nodes().stream()
+                .filter(SimNode::wasStarted)
+                .allMatch(node -> moves.serves(node)
+                        && node.process()
+                                .topology()
+                                .digest()
+                                .equals(moves.newest().digest()));
+    }
+
+    private boolean haveAllRecovered() {
+        Topology newest = moves.newest();
+        return cluster.nodes().stream()
+                        .allMatch(node -> !node.isRunning() || node.process().coordinator() != null)
+                && newest.memberIds().stream()
+                        .map(cluster::node)
+                        .allMatch(node -> node.votes()
+                                && node.process().topology().digest().equals(newest.digest()));
+    }
+
+    private Stream<MoveStatus> statuses() {
+        return cluster.running().stream()
+                .filter(node -> moves.newest().isMember(node.id()))
+                .map(node -> node.process().moveStatus());
+    }
+
+    private boolean await(BooleanSupplier condition, long longestNanos) {
+        long end = cluster.time().nowNanos() + longestNanos;
+        do {
+            cluster.time().run(LOOK_NANOS);
+            cluster.history().verify();
+        } while (!condition.getAsBoolean() && cluster.time().nowNanos() < end);
+        return condition.getAsBoolean();
+    }
+
+    private void require(BooleanSupplier condition, long longestNanos, String otherwise) {
+        if (!await(condition, longestNanos)) {
+            List<String> nodes = cluster.nodes().stream()
+                    .filter(SimNode::wasStarted)
+                    .map(this::describe)
+                    .toList();
+            throw new Violation(
+                    Promise.MOVES_END_ONCE,
+                    otherwise + ": " + moves.newest().memberIds() + " "
+                            + moves.newest().layout() + "\n" + String.join("\n", nodes));
+        }
+    }
+
+    private String describe(SimNode node) {
+        SimProcess process = node.process();
+        return node.id()
+                + (moves.serves(node)
+                        ? " " + process.topology().digest() + (process.isReceiving() ? " receives " : " ")
+                                + process.voting() + " " + process.moveStatus()
+                        : " does not serve");
+    }
+}

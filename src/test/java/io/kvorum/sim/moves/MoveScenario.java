@@ -1,0 +1,236 @@
+package io.kvorum.sim.moves;
+
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.RepairMode;
+import io.kvorum.sim.cluster.MoveHistory.Moment;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Upgrade;
+import io.kvorum.sim.faults.Fault.Kind;
+import io.kvorum.version.ConflictPolicy;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * What a seed of the simulation of moves draws.
+ *
+ * @param isCalm whether it has no faults
+ * @param losesNodes whether most blows take a disk or a member. Every layout then has copies to spare
+ * @param namesZones whether each node names one of three zones
+ * @param watches whether followers work beside the plain clients; otherwise clients of registers do, where those are possible
+ */
+public record MoveScenario(
+        SimSettings settings,
+        boolean isCalm,
+        boolean losesNodes,
+        boolean namesZones,
+        boolean watches,
+        List<Step> steps) {
+    static final int ZONES = 3;
+    private static final int MACHINES = 8;
+
+    /** W + R > N in each, so that reads have to see writes throughout. */
+    private static final List<QuorumSpec> QUORUMS = Stream.of(
+                    "n=3,w=2,r=2",
+                    "n=3,w=2,r=2",
+                    "n=3,w=2,r=2",
+                    "n=5,w=3,r=3",
+                    "n=5,w=3,r=3",
+                    "n=3,w=3,r=1",
+                    "n=3,w=1,r=3",
+                    "n=5,w=2,r=4",
+                    "n=2,w=2,r=1",
+                    "n=1,w=1,r=1")
+            .map(QuorumSpec::parse)
+            .toList();
+
+    /** No bit flips and no old files, for these break promises of rounds and bring deleted keys back. */
+    private static final List<Kind> FAULTS = List.copyOf(EnumSet.complementOf(
+            EnumSet.of(Kind.OLD_DISK, Kind.BIT_FLIP, Kind.CLOCK_HOURS_OFF, Kind.EMPTY_DISK, Kind.JOIN, Kind.LEAVE)));
+
+    private static final List<Kind> SHARP_FAULTS = List.of(
+            Kind.KILL,
+            Kind.POWER_LOSS,
+            Kind.CUT_OFF,
+            Kind.PAUSE,
+            Kind.SPLIT,
+            Kind.POWER_LOSS_IN_DISK_WORK,
+            Kind.SLOW_DISK);
+
+    /** What the operator does. */
+    public enum Action {
+        /** Starts one to three empty nodes at once. */
+        GROW,
+        /** Names fewer members. */
+        SHRINK,
+        /** Names nodes again that have left, and starts them on their old files. */
+        READMIT,
+        /** Asks for another N, W and R, and starts the nodes that this needs. */
+        QUORUM,
+        /** Turns zones on or off. */
+        ZONES
+    }
+
+    /** What disturbs a move. */
+    public enum Blow {
+        FAULT,
+        CANCEL,
+        LOST_DISK,
+        LOST_ZONE,
+        LEAVE,
+        JOIN,
+        /** The newcomer becomes a member at once then. */
+        JOIN_DURING_OUTAGE,
+        CONFIRM
+    }
+
+    /**
+     * A disturbance that is aimed at one moment of a move.
+     *
+     * @param skipped so many such moments pass before
+     */
+    public record Aimed(Blow blow, Kind fault, Moment moment, int skipped, long delayNanos) {}
+
+    /**
+     * One action of the operator.
+     *
+     * @param pauseMillis before it; some are long enough for a purge
+     * @param isHasty whether the operator goes on to the next step while faults last
+     */
+    public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
+
+    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. */
+    public static MoveScenario draw(long seed) {
+        Random random = new Random(seed * Upgrade.SPREAD);
+        boolean isCalm = seed % 3 == 0;
+        boolean losesNodes = seed % 3 == 2;
+        boolean purges = seed % 4 == 0;
+        SimSettings settings = settings(random, isCalm, losesNodes, purges);
+        boolean namesZones = random.nextInt(3) == 0;
+        List<Step> steps = new ArrayList<>();
+        Action action = null;
+        boolean hasWaited = false;
+        for (int i = 2 + random.nextInt(2); i > 0; i--) {
+            boolean returns = action == Action.SHRINK && (purges || random.nextBoolean());
+            if (steps.isEmpty() && settings.nodes() == 1) {
+                action = Action.GROW;
+            } else {
+                action = returns ? Action.READMIT : anyAction(random, namesZones);
+            }
+            boolean awaitsPurge = purges && !hasWaited && (returns || random.nextInt(4) == 0);
+            hasWaited |= awaitsPurge;
+            long pauseMillis = awaitsPurge ? 48_000 + random.nextInt(16_000) : random.nextInt(1_000);
+            steps.add(new Step(pauseMillis, action, random.nextInt(3) == 0, blows(random, isCalm, losesNodes)));
+        }
+        return new MoveScenario(settings, isCalm, losesNodes, namesZones, random.nextInt(4) == 0, steps);
+    }
+
+    private static Action anyAction(Random random, boolean namesZones) {
+        return namesZones && random.nextInt(3) == 0
+                ? Action.ZONES
+                : oneOf(random, List.of(Action.GROW, Action.SHRINK, Action.SHRINK, Action.QUORUM, Action.QUORUM));
+    }
+
+    private static List<Aimed> blows(Random random, boolean isCalm, boolean losesNodes) {
+        List<Aimed> blows = new ArrayList<>();
+        if (random.nextInt(isCalm ? 3 : 8) == 0) {
+            blows.add(aimed(random, Blow.CANCEL));
+        }
+        for (int i = isCalm ? 0 : random.nextInt(4) + (losesNodes ? 0 : 1); i > 0; i--) {
+            blows.add(aimed(random, random.nextInt(5) < 3 ? Blow.FAULT : oneOf(random, List.of(Blow.values()))));
+        }
+        if (losesNodes) {
+            blows.add(aimed(random, random.nextBoolean() ? Blow.LOST_DISK : Blow.LEAVE));
+        }
+        return blows;
+    }
+
+    private static Aimed aimed(Random random, Blow blow) {
+        Moment moment = oneOf(random, List.of(Moment.values()));
+        boolean isElection = moment == Moment.BEFORE_BEGINNING || moment == Moment.BEFORE_END;
+        return new Aimed(
+                blow,
+                oneOf(random, random.nextBoolean() ? SHARP_FAULTS : FAULTS),
+                moment,
+                isElection ? random.nextInt(6) : 0,
+                random.nextLong(oneOf(random, List.of(1L, 1L, 1_000_000L, 5_000_000L, 300_000_000L))));
+    }
+
+    private static SimSettings settings(Random random, boolean isCalm, boolean losesNodes, boolean purges) {
+        int nodes = oneOf(random, losesNodes ? List.of(3, 4, 5, 5) : List.of(1, 1, 3, 3, 4, 5));
+        QuorumSpec spec = oneOf(
+                random,
+                quorums(losesNodes).stream()
+                        .filter(one -> one.n() <= nodes && (one.n() > 1 || nodes == 1))
+                        .toList());
+        return new SimSettings(
+                nodes,
+                MACHINES - nodes,
+                spec,
+                random.nextInt(4) == 0 ? ConflictPolicy.SIBLINGS : ConflictPolicy.LWW,
+                oneOf(random, List.of(RepairMode.values())),
+                oneOf(random, List.of(1, 4, 8)),
+                oneOf(random, List.of(6_000L, 40_000L)),
+                // With tiny batches a burst fills the queue of a slow link, and requests are refused.
+                oneOf(random, List.of(isCalm ? 64 : 4, 64)),
+                oneOf(random, List.of(0, 8, 1_000)),
+                64,
+                oneOf(random, List.of(5_000L, 30_000L)),
+                oneOf(random, List.of(500L, 1_000L)),
+                1,
+                0,
+                10 + random.nextInt(15),
+                0,
+                purges ? SimSettings.SHORT_KEEP_SECONDS : 0,
+                purges && random.nextBoolean() ? 50 : 0);
+    }
+
+    /** What the operator chooses from. */
+    List<QuorumSpec> quorums() {
+        return quorums(losesNodes);
+    }
+
+    private static List<QuorumSpec> quorums(boolean losesNodes) {
+        return QUORUMS.stream()
+                .filter(spec -> !losesNodes || spareNodes(spec) > 0)
+                .toList();
+    }
+
+    /** So many replicas may be lost while each acknowledged write keeps a copy, and each key a majority. */
+    static int spareNodes(QuorumSpec spec) {
+        return Math.min(spec.w() - 1, spec.n() - spec.majority());
+    }
+
+    private static <T> T oneOf(Random random, List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Whether a clock may be off by seconds. */
+    boolean skewsClocks() {
+        return steps.stream()
+                .flatMap(step -> step.blows().stream())
+                .anyMatch(aimed -> aimed.blow() == Blow.FAULT
+                        && (aimed.fault() == Kind.CLOCK_SKEW || aimed.fault() == Kind.CLOCK_JUMPS));
+    }
+
+    /**
+     * The configuration of a node. Where one node begins alone, none is told its N.
+     *
+     * @param cluster how the node finds the others
+     */
+    KvorumConfig config(int number, JsonObject cluster) {
+        JsonObject config = settings.config(number).put("cluster", cluster.put("vnodes", settings.vnodes()));
+        if (settings.nodes() == 1) {
+            List.of("n", "w", "r").forEach(config.getJsonObject("quorum")::remove);
+        }
+        if (namesZones) {
+            config.getJsonObject("node").put("zone", "zone" + number % ZONES);
+        }
+        return ConfigLoader.fromJson(config);
+    }
+}

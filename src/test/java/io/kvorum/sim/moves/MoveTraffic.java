@@ -1,0 +1,164 @@
+package io.kvorum.sim.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.replication.Layout;
+import io.kvorum.request.RequestOptions;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Clients that write, read, add and list through all nodes in turn while a {@link MoveScript} goes on, and know what each answer may be.
+ * They hurry while member lists change and are slow otherwise, which keeps long waits cheap.
+ */
+final class MoveTraffic {
+    private static final int COLD_KEYS = 8;
+    private static final String PLAIN = "plain";
+    private static final String COUNTER = "counter";
+    private static final long TICK_NANOS = 1_000_000;
+    private static final long HURRY_MILLIS = 10;
+    private static final long SLOW_MILLIS = 400;
+
+    private final MoveScript script;
+    private final MoveClient client;
+    /** Written once, on no more replicas than W, and never read before the end: only a move's copy can keep them. */
+    private final List<String> coldKeys = new ArrayList<>();
+
+    private final List<Lane> lanes = List.of(new Lane(this::putAndGet), new Lane(this::add), new Lane(this::list));
+    private final List<String> failures = new ArrayList<>();
+    private final List<String> wrongAnswers = new ArrayList<>();
+    private long lastPut;
+    private long lastAcknowledged;
+    private long leastCount;
+    private long mostCount;
+    private long epochs;
+    private long changedMillis;
+    private int turn;
+    private boolean stopped;
+
+    /** A client that has one request under way at a time. */
+    private final class Lane {
+        private final Supplier<Future<?>> request;
+        private Future<?> last = Future.succeededFuture();
+        private long beganMillis;
+
+        Lane(Supplier<Future<?>> request) {
+            this.request = request;
+        }
+
+        void advance(long now) {
+            if (last.isComplete() && (now - changedMillis < HURRY_MILLIS || now - beganMillis >= SLOW_MILLIS)) {
+                beganMillis = now;
+                last = request.get().onFailure(failure -> failures.add(now + " ms: " + failure.getMessage()));
+            }
+        }
+    }
+
+    /** Fills the cluster and begins. */
+    MoveTraffic(MoveScript script) {
+        this.script = script;
+        this.client = script.client();
+        Layout layout = script.layout(1);
+        for (int i = 0; i < COLD_KEYS; i++) {
+            String key = "cold" + i;
+            List<String> replicas = new ArrayList<>(layout.replicas(key));
+            Collections.rotate(replicas, i);
+            script.plant(key, key, numbers(replicas.subList(0, layout.spec().w())));
+            coldKeys.add(key);
+        }
+        assertThat(client.put(1, PLAIN, "0")).isEqualTo(MoveClient.WRITTEN);
+        tick();
+    }
+
+    private static int[] numbers(List<String> ids) {
+        return ids.stream()
+                .mapToInt(id -> Integer.parseInt(id.replace("node", "")))
+                .toArray();
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        long sum = 0;
+        for (int at = 1; at <= script.cluster().nodes().size(); at++) {
+            sum += script.serves(at) ? script.topology(at).epoch() : 0;
+        }
+        if (sum != epochs) {
+            epochs = sum;
+            changedMillis = script.nowMillis();
+        }
+        lanes.forEach(lane -> lane.advance(script.nowMillis()));
+        script.cluster().time().after(TICK_NANOS, this::tick);
+    }
+
+    /** Joining nodes and those that have left take requests too. */
+    private int nextNode() {
+        int[] up = IntStream.rangeClosed(1, script.cluster().nodes().size())
+                .filter(script::serves)
+                .toArray();
+        return up[turn++ % up.length];
+    }
+
+    private Future<?> putAndGet() {
+        long value = ++lastPut;
+        return client.write(nextNode(), PLAIN, Long.toString(value), RequestOptions.NONE)
+                .compose(written -> {
+                    lastAcknowledged = value;
+                    return client.read(nextNode(), PLAIN, RequestOptions.NONE)
+                            .onSuccess(read ->
+                                    require(read.equals(Long.toString(value)), "read " + read + " after " + value));
+                });
+    }
+
+    private Future<?> add() {
+        mostCount++;
+        return client.add(nextNode(), COUNTER).onSuccess(sum -> {
+            long count = Long.parseLong(sum);
+            require(
+                    count > leastCount && count <= mostCount,
+                    "counted " + count + " after " + leastCount + ", with " + mostCount + " adds");
+            leastCount = count;
+        });
+    }
+
+    /** A list reads the keys on which replicas differ, and would repair the cold ones. So it leaves them out. */
+    private Future<?> list() {
+        return client.list(nextNode(), PLAIN).onSuccess(keys -> require(keys.equals(PLAIN), "listed " + keys));
+    }
+
+    private void require(boolean isRight, String answer) {
+        if (!isRight) {
+            wrongAnswers.add(script.nowMillis() + " ms: " + answer);
+        }
+    }
+
+    /** Ends the traffic once these nodes are the members, and requires that they have all that was acknowledged. */
+    void assertNothingLostAmong(int... members) {
+        script.awaitMembers(members);
+        stopped = true;
+        script.until("the last answers", () -> lanes.stream().allMatch(lane -> lane.last.isComplete()));
+        assertThat(wrongAnswers).isEmpty();
+        Layout layout = script.layout(members[0]);
+        for (String key : coldKeys) {
+            assertThat(script.holders(key, key, numbers(layout.replicas(key))))
+                    .as("the replicas that hold %s", key)
+                    .hasSizeGreaterThanOrEqualTo(layout.spec().w());
+        }
+        int at = members[members.length - 1];
+        assertThat(client.get(at, PLAIN)).asLong().isBetween(lastAcknowledged, lastPut);
+        assertThat(client.get(at, COUNTER, MoveClient.LINEARIZABLE)).asLong().isBetween(leastCount, mostCount);
+        assertThat(client.keys(at).split(",")).containsAll(coldKeys);
+    }
+
+    /** The same, and that every request was answered with success. */
+    void assertNothingFailedAmong(int... members) {
+        assertNothingLostAmong(members);
+        assertThat(failures).isEmpty();
+        assertThat(lastAcknowledged).as("writes").isGreaterThan(2);
+    }
+}

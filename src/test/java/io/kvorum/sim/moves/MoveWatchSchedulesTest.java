@@ -1,0 +1,106 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveScript.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.watch.SimFollower;
+import io.kvorum.sim.watch.WatchedWrites;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Followers whose keys go to other replicas. Every event is judged as in the random runs. */
+class MoveWatchSchedulesTest {
+    private static final WatchRequest REQUEST = new WatchRequest("key", false, true, false, null);
+
+    private MoveScript script;
+    private WatchedWrites writes;
+    private SimFollower follower;
+
+    private void begin(MoveScript founded) {
+        script = founded;
+        writes = new WatchedWrites(script.cluster(), new Random(1));
+        follower = new SimFollower(script.cluster(), writes, "follower", REQUEST);
+    }
+
+    private void write(int at, String key, WatchedWrites.How how) {
+        WatchedWrites.Write write = writes.begin(script.node(at), key, how);
+        script.until("the answer", () -> write.endedNanos != WatchedWrites.NEVER);
+        assertThat(write.state).as("the answer to %s", write).isNotNull();
+    }
+
+    private void connect(int at) {
+        long before = follower.syncedNanos();
+        follower.connect(script.node(at));
+        script.until("synced", () -> follower.syncedNanos() > before);
+    }
+
+    private List<String> changes() {
+        script.pass(100);
+        return follower.takeHeard().stream()
+                .filter(event -> !event.equals("synced"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void follower_hears_each_change_once_and_needs_no_resync(int at) {
+        begin(MoveScript.of(3));
+        connect(at);
+        write(1, "key1", WatchedWrites.How.PUT);
+        assertThat(changes()).containsExactly("resync", "put key1=1");
+
+        script.wish(3, 4, 5);
+        script.copyButHoldSwitch();
+        write(2, "key2", WatchedWrites.How.PUT);
+        assertThat(changes()).containsExactly("put key2=1");
+        script.release();
+        script.awaitMembers(3, 4, 5);
+        script.drop(".>3 replicate");
+        write(4, "key1", WatchedWrites.How.DELETE);
+        script.pass(1_000);
+        assertThat(changes()).containsExactly("delete key1");
+    }
+
+    /** Two members with one copy of each key. Returns a key of node 2, which the follower has seen there before it left. */
+    private String leaveWithValue(WatchedWrites.How how) {
+        begin(new MoveScript(2).configure("{\"quorum\":{\"n\":1}}").found());
+        String key = script.keyWhose(1, ids(2)::equals);
+        write(2, key, how);
+        connect(2);
+        assertThat(follower.mirror().shown(key)).containsExactly(1);
+        follower.leave();
+        return key;
+    }
+
+    private void resumeAfterMoveToNode1() {
+        script.wish(1);
+        script.awaitMembers(1);
+        follower.takeHeard();
+        connect(1);
+    }
+
+    @Test
+    void follower_that_was_away_during_a_move_does_not_miss_a_delete_at_the_former_replica() {
+        String key = leaveWithValue(WatchedWrites.How.PUT);
+        write(2, key, WatchedWrites.How.DELETE);
+        resumeAfterMoveToNode1();
+
+        assertThat(follower.mirror().shown(key)).isEmpty();
+    }
+
+    /** No record of the key is left to copy, so the journal of the next replica has no trace of it. */
+    @Test
+    void follower_that_was_away_during_a_move_does_not_miss_a_key_that_the_former_replica_has_forgotten() {
+        String key = leaveWithValue(WatchedWrites.How.PUT.ttl(1_000));
+        // Another follower keeps the journals recording.
+        new SimFollower(script.cluster(), writes, "other", REQUEST).connect(script.node(2));
+        script.until("forgetting", () -> script.node(2).held(key) == null);
+        resumeAfterMoveToNode1();
+
+        assertThat(follower.takeHeard()).containsExactly("resync", "synced");
+    }
+}

@@ -1,0 +1,160 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveClient.FROM_ALL;
+import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
+import static io.kvorum.sim.moves.MoveClient.WRITTEN;
+import static io.kvorum.sim.moves.MoveScript.cutAround;
+import static io.kvorum.sim.moves.MoveScript.ids;
+import static io.kvorum.sim.moves.MoveScript.quorum;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.ElectedLayout;
+import io.kvorum.replication.moves.LayoutRequest;
+import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import io.kvorum.sim.watch.SimFollower;
+import io.kvorum.sim.watch.WatchedWrites;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How zones come to be used, and what goes on while one of them is down. Nodes 1 and 4 share a zone, as do 2 and 5, and 3 and 6. */
+class MoveZoneSchedulesTest {
+    private static final LayoutRequest ZONES_ON = new LayoutRequest(null, null, null, true, null);
+    /** By then pings have shown who is down. */
+    private static final long NOTICED_MILLIS = 2_000;
+
+    private static void assertAllGoesOn(MoveScript script, int at) {
+        MoveClient client = script.client();
+        List<String> keys = IntStream.range(0, 10).mapToObj(i -> "key" + i).toList();
+        for (String key : keys) {
+            assertThat(client.put(at, key, "v")).isEqualTo(WRITTEN);
+            assertThat(client.get(at, key)).isEqualTo("v");
+        }
+        assertThat(client.put(at, "lock", "mine", IF_ABSENT)).isEqualTo(WRITTEN);
+        assertThat(client.keys(at).split(",")).containsAll(keys);
+        SimCluster cluster = script.cluster();
+        SimFollower follower = new SimFollower(
+                cluster,
+                new WatchedWrites(cluster, new Random(1)),
+                "follower",
+                new WatchRequest("a/", false, true, false, null));
+        follower.connect(script.node(at));
+        script.until("synced", () -> follower.syncedNanos() >= 0);
+        assertThat(follower.takeHeard()).containsExactly("resync", "synced");
+        follower.leave();
+    }
+
+    @Test
+    void founders_that_name_zones_stand_the_loss_of_one() {
+        MoveScript script = MoveScript.ofThreeZones();
+        script.kill(3, 6);
+
+        assertAllGoesOn(script, 1);
+    }
+
+    @Tag("long")
+    @Test
+    void list_does_not_wait_for_a_zone_that_is_silent() {
+        MoveScript script = MoveScript.ofThreeZones();
+        assertThat(script.client().put(1, "key", "v")).isEqualTo(WRITTEN);
+        // By these node 1 learns how soon answers usually come.
+        IntStream.range(0, 12).forEach(i -> script.client().keys(1));
+        script.drop(cutAround("36"));
+        long began = script.nowMillis();
+
+        assertThat(script.client().keys(1)).isEqualTo("key");
+        assertThat(script.nowMillis() - began)
+                .isLessThan(script.cluster().settings().peerTimeoutMillis());
+    }
+
+    @Test
+    void filled_cluster_that_names_zones_moves_nothing_until_it_is_told_to() {
+        MoveScript script = MoveScript.of(4);
+        script.kill(1, 2, 3, 4);
+        script.nameZones().found().pass(1_000);
+        assertThat(script.topology(1).namedZones(ids(1, 2, 3, 4))).hasSize(4);
+        assertThat(script.topology(1).layout()).isEqualTo(ElectedLayout.NONE);
+
+        MoveTraffic traffic = new MoveTraffic(script);
+        assertThat(script.set(1, ZONES_ON)).isEqualTo("ok");
+        traffic.assertNothingFailedAmong(1, 2, 3, 4);
+        script.kill(1, 4);
+        assertThat(script.client().keys(2)).contains("cold0", "cold7");
+    }
+
+    @Tag("long")
+    @Test
+    void member_that_restarts_with_another_zone_keeps_its_own_through_other_moves() {
+        MoveScript script = new MoveScript(3).nameZones().found();
+        script.kill(3);
+        script.configure("{\"node\":{\"zone\":\"typo\"}}", 3).start(3);
+        script.start(4);
+        script.awaitMembers(1, 2, 3, 4);
+        assertThat(script.topology(1).namedZones(ids(3))).containsValue("typo");
+        assertThat(script.topology(1).ringMembers().zoneOf("node3")).isEqualTo("z3");
+
+        assertThat(script.set(1, ZONES_ON)).isEqualTo("ok");
+        script.awaitMembers(1, 2, 3, 4);
+        assertThat(script.topology(1).ringMembers().zoneOf("node3")).isEqualTo("typo");
+    }
+
+    @Tag("long")
+    @Test
+    void zone_is_lost_during_a_move_and_a_node_joins_meanwhile() {
+        MoveScript script = MoveScript.ofThreeZones();
+        MoveTraffic traffic = new MoveTraffic(script);
+        script.hold(".* transfer");
+        assertThat(script.set(1, quorum(5, null, null))).isEqualTo("ok");
+        script.reach(Stage.BEGUN);
+        script.kill(3, 6);
+        script.release();
+        script.pass(NOTICED_MILLIS);
+        assertThat(script.topology(1).layout().isMoving()).isTrue();
+        assertThat(script.client().keys(2)).contains("cold0", "cold7");
+
+        script.start(7);
+        script.until(
+                "the keys",
+                () -> script.topology(7).isMember("node7") && script.node(7).votes());
+        assertAllGoesOn(script, 7);
+        script.start(3, 6);
+        traffic.assertNothingLostAmong(1, 2, 3, 4, 5, 6, 7);
+        assertThat(script.layout(7).spec().n()).isEqualTo(5);
+    }
+
+    @Test
+    void node_on_a_new_disk_does_not_wait_for_a_dead_one_that_shares_no_keys_with_it() {
+        MoveScript script = MoveScript.ofThreeZones();
+        String key = script.keyWhose(1, replicas -> replicas.containsAll(ids(1, 2)));
+        script.plant(key, "v", 1, 2);
+        script.kill(4);
+        script.restartOnEmptyDisk(1);
+
+        script.until("the keys", () -> script.node(1).votes());
+        assertThat(script.holders(key, "v", 1)).containsExactly(1);
+        assertAllGoesOn(script, 1);
+    }
+
+    @Test
+    void node_on_a_new_disk_answers_range_by_range_as_all_other_holders_have_given() {
+        MoveScript script = MoveScript.of(5);
+        String unrelated = script.keyWhose(1, replicas -> replicas.contains("node1") && !replicas.contains("node5"));
+        String shared = script.keyWhose(1, replicas -> replicas.containsAll(ids(1, 5)));
+        assertThat(script.client().put(1, unrelated, "v")).isEqualTo(WRITTEN);
+        script.plant(shared, "v", 1, 5);
+        script.kill(5);
+        script.restartOnEmptyDisk(1);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.client().get(2, unrelated, FROM_ALL)).isEqualTo("v");
+        assertThat(script.client().get(2, shared)).startsWith("read_quorum_unavailable");
+        assertThat(script.client().keys(2)).startsWith("read_quorum_unavailable");
+        script.start(5);
+        script.awaitMembers(1, 2, 3, 4, 5);
+        assertThat(script.holders(shared, "v", 1)).containsExactly(1);
+    }
+}

@@ -1,0 +1,129 @@
+package io.kvorum.sim.paxos;
+
+import io.kvorum.check.Register;
+import io.kvorum.check.Registers;
+import io.kvorum.check.Told;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.faults.Fault;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Clients of conditional writes in a simulation. A round takes a millisecond or two, so calls at random times would hardly ever meet
+ * each other or a fault. They come in bursts on one key instead, and some bursts come right before each fault.
+ */
+public final class RegisterLoad {
+    private static final long MILLI = 1_000_000;
+    private static final int BURSTS = 700;
+    private static final int BURSTS_AT_A_FAULT = 3;
+    private static final int LARGEST_BURST = 4;
+    private static final long BURST_NANOS = 2 * MILLI;
+    /** Nodes count whole milliseconds. */
+    private static final long LEAST_SLACK_MILLIS = 2;
+    /** A node that goes by the time of the others knows it no better than a ping can tell. */
+    private static final long ROUND_TRIP_MILLIS = 200;
+
+    private final SimCluster cluster;
+    private final List<Fault> faults;
+    private final Random random;
+    private final RegisterClient client;
+    private final Registers registers;
+    private int unfinished;
+
+    public RegisterLoad(SimCluster cluster, List<Fault> faults, Random random) {
+        this(
+                cluster,
+                faults,
+                faults.stream()
+                        .anyMatch(fault ->
+                                fault.kind() == Fault.Kind.CLOCK_SKEW || fault.kind() == Fault.Kind.CLOCK_JUMPS),
+                random);
+    }
+
+    /** For a caller that times each {@link #burst} itself. */
+    public RegisterLoad(SimCluster cluster, boolean wrongClocks, Random random) {
+        this(cluster, List.of(), wrongClocks, random);
+    }
+
+    private RegisterLoad(SimCluster cluster, List<Fault> faults, boolean wrongClocks, Random random) {
+        this.cluster = cluster;
+        this.faults = faults;
+        this.random = random;
+        this.client = new RegisterClient(cluster, random);
+        boolean borrowedTime = faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_HOURS_OFF);
+        long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : LEAST_SLACK_MILLIS;
+        this.registers =
+                new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
+        if (cluster.settings().keepSeconds() > 0) {
+            registers.drawShortLivedKeys();
+        }
+    }
+
+    public Registers registers() {
+        return registers;
+    }
+
+    /** To be called at the moment from which the times of the faults count. */
+    public void begin(long lengthMillis) {
+        cluster.lostVotes().watch();
+        for (int i = 0; i < BURSTS; i++) {
+            after(random.nextLong(lengthMillis * MILLI), this::burst);
+        }
+        for (Fault fault : faults) {
+            for (int i = 0; i < BURSTS_AT_A_FAULT; i++) {
+                after(fault.atMillis() * MILLI - BURST_NANOS, this::burst);
+            }
+        }
+    }
+
+    public boolean isOver() {
+        return unfinished == 0;
+    }
+
+    private void after(long nanos, Runnable body) {
+        unfinished++;
+        cluster.time().after(nanos, () -> {
+            unfinished--;
+            body.run();
+        });
+    }
+
+    /** A few calls of one key at nearly the same moment. */
+    public void burst() {
+        Register register = registers.any(random);
+        for (int i = random.nextInt(LARGEST_BURST); i >= 0; i--) {
+            after(random.nextLong(BURST_NANOS), () -> call(register));
+        }
+    }
+
+    private void call(Register register) {
+        List<SimNode> running = cluster.running();
+        Register.Call call = running.isEmpty() ? null : registers.begin(register, random);
+        if (call == null) {
+            return;
+        }
+        SimNode node = running.get(random.nextInt(running.size()));
+        boolean here = call.asked().isConditional() && random.nextInt(4) == 0;
+        boolean missable = call.asked().isPlainWrite() && mayMissPlainWrites();
+        unfinished++;
+        client.call(node, register.key(), call.asked(), here, told -> {
+            unfinished--;
+            boolean excused = told.byClock() && (missable || mayMissPlainWrites());
+            if (told.byClock()) {
+                cluster.coverage()
+                        .count(excused ? "plain write that rounds may miss" : "plain write that rounds must see");
+            }
+            call.answered(excused ? Told.UNKNOWN : told);
+        });
+    }
+
+    /** Whether W replicas that acknowledge a write without a round need not meet the majority of a round. */
+    private boolean mayMissPlainWrites() {
+        return cluster.quorums().stream().anyMatch(spec -> spec.w() + spec.majority() <= spec.n())
+                || cluster.nodes().stream()
+                        .filter(node -> node.isRunning() && node.process().topology() != null)
+                        .anyMatch(node -> node.process().isReceiving() || !cluster.knowsNewestMembers(node));
+    }
+}

@@ -1,0 +1,2 @@
+/** The workload and the scripted schedules of conditional writes. */
+package io.kvorum.sim.paxos;

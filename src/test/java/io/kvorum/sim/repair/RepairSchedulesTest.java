@@ -1,0 +1,206 @@
+package io.kvorum.sim.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.ring.Ring;
+import io.kvorum.ring.Sections;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.moves.MoveClient;
+import io.kvorum.sim.moves.MoveScript;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What anti-entropy and transfers cost, and when a transfer must not resume. Nodes with even numbers keep their records on disk. */
+class RepairSchedulesTest {
+    private static final int PAGES = 15;
+    private static final List<String> KEYS = IntStream.range(0, PAGES * Tuning.PAGE_RECORDS)
+            .mapToObj(i -> "key" + i)
+            .toList();
+    /** Longer than a call may take. */
+    private static final long CUT_MILLIS = 700;
+
+    private MoveScript script;
+
+    private void found(int nodes) {
+        script = MoveScript.of(nodes);
+        for (int number = 1; number <= nodes; number++) {
+            script.kill(number);
+            start(number);
+        }
+        script.awaitMembers(IntStream.rangeClosed(1, nodes).toArray());
+    }
+
+    private void start(int number) {
+        int diskPercent = number % 2 == 0 ? 100 : 0;
+        script.cluster()
+                .tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, ScanLimits.DEFAULT)
+                        .asIfLarge());
+        script.start(number);
+    }
+
+    private void loseDisk(int number) {
+        script.kill(number);
+        script.node(number).wipe();
+        start(number);
+    }
+
+    private long pages() {
+        return script.cluster().coverage().times("range transfer page");
+    }
+
+    private void awaitPages(int more) {
+        long until = pages() + more;
+        script.until("pages", () -> pages() >= until);
+    }
+
+    private void assertReceivesAll(int number) {
+        script.until(
+                "the end of the transfer", () -> !script.node(number).process().isReceiving());
+        assertThat(KEYS).allMatch(key -> !script.holders(key, "v", number).isEmpty());
+    }
+
+    /** With four nodes, a token divides the section, so that its digests differ even between replicas that agree. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void of_a_crowded_section_only_the_missed_record_is_compared(int nodes) {
+        found(nodes);
+        Ring ring = script.layout(1).ring();
+        int section = Sections.at(ring.rangesOf("node1").end(0) - 1);
+        List<String> keys = IntStream.range(0, 500_000)
+                .mapToObj(i -> "key" + i)
+                .filter(key -> Sections.of(key) == section)
+                .toList();
+        Function<String, int[]> replicas = key -> IntStream.rangeClosed(1, nodes)
+                .filter(at -> ring.replicas(key).contains("node" + at))
+                .toArray();
+        keys.forEach(key -> script.plant(key, "old", replicas.apply(key)));
+        String missed = keys.get(0);
+        script.plant(missed, "new", replicas.apply(missed)[0]);
+
+        script.pass(30_000);
+
+        assertThat(keys).hasSizeGreaterThan(15);
+        assertThat(script.holders(missed, "new", replicas.apply(missed))).hasSize(3);
+        assertThat(IntStream.rangeClosed(1, nodes)
+                        .mapToLong(at -> script.node(at)
+                                .process()
+                                .coordinator()
+                                .repair()
+                                .antiEntropy()
+                                .comparedRecords())
+                        .sum())
+                .isBetween(1L, 6L);
+    }
+
+    /** A call that is held until it has timed out still reaches the source, and only its answer is lost. */
+    private void cutThreeTimes() {
+        for (int cut = 0; cut < 3; cut++) {
+            awaitPages(3);
+            script.hold(".* transfer");
+            script.pass(CUT_MILLIS);
+            script.release();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void node_with_a_new_disk_receives_each_page_once_although_calls_are_cut(int receiver) {
+        found(2);
+        KEYS.forEach(key -> script.plant(key, "v", 1, 2));
+        long before = pages();
+        loseDisk(receiver);
+
+        cutThreeTimes();
+
+        assertReceivesAll(receiver);
+        assertThat(pages() - before).isBetween((long) PAGES, PAGES + 1L);
+        script.cluster().coverage().requireAll("transfer page repeated");
+    }
+
+    @Test
+    @Tag("long")
+    void copy_for_a_move_receives_each_page_once_although_calls_are_cut() {
+        found(3);
+        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
+        script.wish(1, 2, 4);
+        long before = pages();
+
+        cutThreeTimes();
+
+        script.awaitMembers(1, 2, 4);
+        assertReceivesAll(4);
+        assertThat(pages() - before).isBetween(3L * PAGES, 3L * (PAGES + 1));
+    }
+
+    @Test
+    void reserved_keys_resume_after_a_cut_call() {
+        found(3);
+        KEYS.forEach(key -> script.client().put(1, key, "v", MoveClient.IF_ABSENT));
+        LongSupplier asked = () -> script.cluster().coverage().times("page of reserved keys asked");
+        long before = asked.getAsLong();
+
+        loseDisk(3);
+        script.until("half of the pages of both sources", () -> asked.getAsLong() >= before + PAGES);
+        script.hold(".* reserved");
+        script.pass(CUT_MILLIS);
+        script.release();
+        script.pass(10_000);
+
+        assertThat(asked.getAsLong() - before).isBetween(2L * (PAGES + 1), 2L * (PAGES + 3));
+        script.kill(1);
+        assertThat(script.client().get(3, "key0", MoveClient.LINEARIZABLE)).isEqualTo("v");
+    }
+
+    @Test
+    void cursor_from_before_a_restart_does_not_lead_into_another_walk() {
+        found(2);
+        KEYS.forEach(key -> script.plant(key, "v", 1, 2));
+        script.drop(".* (transfer|digests)");
+        loseDisk(2);
+        script.drop(".* digests");
+        awaitPages(1);
+        script.drop(".* (transfer|digests)");
+        awaitPages(1);
+        script.kill(1);
+        start(1);
+        // Walks of the same numbers, which have also come to their third page, but leave keys out.
+        for (int walk = 0; walk < 4; walk++) {
+            String cursor = script.must(1, new StorageMessages.NextSlice(KEYS.subList(0, 20)::contains, 0, false, null))
+                    .cursor();
+            script.must(1, new StorageMessages.NextSlice(null, 0, false, cursor));
+        }
+
+        script.drop(".* digests");
+
+        assertReceivesAll(2);
+    }
+
+    @Test
+    void pages_from_before_the_source_held_its_ranges_do_not_count() {
+        found(3);
+        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
+        script.drop("1>3 transfer|.* digests");
+        loseDisk(1);
+        awaitPages(PAGES / 2);
+        script.drop("1>. transfer|3>2 transfer|.* digests");
+        script.pass(CUT_MILLIS);
+        loseDisk(3);
+        awaitPages(3);
+        script.drop("3>. transfer|.* digests");
+        assertReceivesAll(1);
+
+        script.drop("3>2 transfer|.* digests");
+        script.pass(10_000);
+
+        assertThat(KEYS).allMatch(key -> !script.holders(key, "v", 3).isEmpty());
+    }
+}

@@ -1,0 +1,2 @@
+/** Scripted schedules in which replicas lack records and must catch up. */
+package io.kvorum.sim.repair;

@@ -1,0 +1,98 @@
+package io.kvorum.sim.runtime;
+
+import io.kvorum.bus.Bus;
+import io.kvorum.bus.Question;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The event bus inside one simulated process: a message arrives after all that is due. */
+public final class SimBus implements Bus {
+    private final SimLoop loop;
+    private final Consumer<Throwable> surprised;
+    private Consumer<Question<?>> spy = question -> {};
+    private final Map<String, Function<Question<?>, Future<?>>> handlers = new TreeMap<>();
+
+    /** @param surprised told of failures that are no {@link KvorumException}, as the log would be */
+    public SimBus(SimLoop loop, Consumer<Throwable> surprised) {
+        this.loop = loop;
+        this.surprised = surprised;
+    }
+
+    @Override
+    public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        handlers.put(address, handler);
+        return () -> {
+            handlers.remove(address);
+            return Future.succeededFuture();
+        };
+    }
+
+    /** Sets who sees each question. */
+    public void onQuestion(Consumer<Question<?>> other) {
+        spy = other;
+    }
+
+    public void close() {
+        handlers.clear();
+    }
+
+    @Override
+    public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        return ask(address, question, timeoutMillis, loop::later, loop::later);
+    }
+
+    /** Asks by these ways for the question and for its answer. */
+    @SuppressWarnings("unchecked")
+    public <A> Future<A> ask(
+            String address,
+            Question<A> question,
+            long timeoutMillis,
+            Consumer<Runnable> there,
+            Consumer<Runnable> back) {
+        spy.accept(question);
+        Promise<A> answer = Promise.promise();
+        Function<Question<?>, Future<?>> handler = handlers.get(address);
+        if (handler == null) {
+            loop.later(() -> answer.tryFail(new KvorumException(
+                    FailureCode.NOT_READY, "The node is starting or stopping: nobody listens at " + address)));
+            return answer.future();
+        }
+        Scheduler.Cancellable timeout = loop.after(
+                Math.max(1, timeoutMillis),
+                () -> answer.tryFail(
+                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, "No answer from " + address + " in time")));
+        there.accept(() -> handled(handler, question)
+                .onComplete(done -> back.accept(() -> {
+                    timeout.cancel();
+                    if (done.succeeded()) {
+                        answer.tryComplete((A) done.result());
+                    } else {
+                        answer.tryFail(known(done.cause()));
+                    }
+                })));
+        return answer.future();
+    }
+
+    private static Future<?> handled(Function<Question<?>, Future<?>> handler, Question<?> question) {
+        try {
+            return handler.apply(question);
+        } catch (RuntimeException e) {
+            return Future.failedFuture(e);
+        }
+    }
+
+    private KvorumException known(Throwable failure) {
+        if (failure instanceof KvorumException already) {
+            return already;
+        }
+        surprised.accept(failure);
+        return new KvorumException(FailureCode.INTERNAL, "The node failed internally: " + failure);
+    }
+}

@@ -1,0 +1,37 @@
+package io.kvorum.sim.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** The queue from one event loop of a process to another. Tasks keep their order, and now and then the other loop is held up. */
+public final class SimHop implements Consumer<Runnable> {
+    private static final int USUAL_NANOS = 50_000;
+    private static final int HELD_UP_NANOS = 5_000_000;
+    private static final int HELD_UP_ONE_IN = 30;
+
+    private final SimTime time;
+    private final SimLoop loop;
+    private final Random random;
+    /** The end of a pause may reorder events, so each event takes the oldest task. */
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    private long lastArrivalNanos;
+
+    public SimHop(SimTime time, SimLoop loop, Random random) {
+        this.time = time;
+        this.loop = loop;
+        this.random = random;
+    }
+
+    @Override
+    public void accept(Runnable task) {
+        int delay = random.nextInt(random.nextInt(HELD_UP_ONE_IN) == 0 ? HELD_UP_NANOS : USUAL_NANOS);
+        lastArrivalNanos = Math.max(lastArrivalNanos, time.nowNanos() + delay);
+        tasks.add(task);
+        time.after(
+                lastArrivalNanos - time.nowNanos(),
+                () -> loop.run(() -> tasks.remove().run()));
+    }
+}

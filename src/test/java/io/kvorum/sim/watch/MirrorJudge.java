@@ -1,0 +1,260 @@
+package io.kvorum.sim.watch;
+
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.replication.watch.WatchId;
+import io.kvorum.request.ListedValue;
+import io.kvorum.request.WatchEvent;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.runtime.SimClock;
+import io.kvorum.sim.watch.WatchedWrites.Write;
+import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Versioned;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The mirror of one follower: applies its events, and judges each against the {@link WatchedWrites}. */
+public final class MirrorJudge {
+    private static final long MILLI = 1_000_000;
+    /** A mark takes 10 seconds at the most, and is told for less than 5 after that. */
+    private static final long OLDEST_MARK_NANOS = 15_000 * MILLI;
+
+    private final SimCluster cluster;
+    private final WatchedWrites writes;
+    private final String name;
+    private final KeyFilter filter;
+    private final Map<String, List<ListedValue>> mirror = new TreeMap<>();
+    private final Map<String, Past> pasts = new HashMap<>();
+    /** The keys that a resync has not named yet. */
+    private final Set<String> unnamed = new TreeSet<>();
+    /** The follower must hear of the writes that begin from then on; of all when it was sent the state. */
+    private long startNanos = WatchedWrites.NEVER;
+
+    /** What the follower was shown of a key. */
+    private static final class Past {
+        private final long sinceNanos;
+        /** The writes whose values the follower was told are gone, and when. */
+        private final Map<Integer, Long> gone = new HashMap<>();
+
+        private ListedValue latest;
+
+        Past(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    MirrorJudge(SimCluster cluster, WatchedWrites writes, String name, KeyFilter filter) {
+        this.cluster = cluster;
+        this.writes = writes;
+        this.name = name;
+        this.filter = filter;
+    }
+
+    /** The numbers of the writes whose values the mirror holds. */
+    public Set<Integer> shown(String key) {
+        Set<Integer> numbers = new TreeSet<>();
+        mirror.getOrDefault(key, List.of()).forEach(value -> numbers.add(value.bytes()));
+        return numbers;
+    }
+
+    /** The store itself may go back now, so what was shown before binds nobody. */
+    void forgetPast() {
+        pasts.clear();
+    }
+
+    void resync() {
+        unnamed.addAll(mirror.keySet());
+        startNanos = 0;
+    }
+
+    /** @param values empty for a delete or an end */
+    void changed(String key, List<ListedValue> values) {
+        require(filter.matches(key), Promise.NO_VALUE_OUT_OF_NOWHERE, "does not follow " + key);
+        Past past = pasts.get(key);
+        boolean isFresh = past == null || past.sinceNanos <= cluster.lastLossNanos();
+        if (isFresh) {
+            past = new Past(cluster.time().nowNanos());
+            pasts.put(key, past);
+        }
+        List<ListedValue> before = isFresh ? List.of() : mirror.getOrDefault(key, List.of());
+        unnamed.remove(key);
+        mirror.put(key, values);
+        for (ListedValue value : values) {
+            judge(key, value, past);
+        }
+        for (ListedValue value : before) {
+            // The put that tells of a sibling's end carries no time, so a node with a slower clock may show that
+            // sibling again.
+            boolean mayReturn =
+                    !isLww() && !values.isEmpty() && mayHaveEnded(writes.of(key).get(value.bytes() - 1));
+            if (!shown(key).contains(value.bytes()) && !(mayReturn && skewMillis() > 0)) {
+                past.gone.put(value.bytes(), cluster.time().nowNanos());
+            }
+        }
+    }
+
+    private void judge(String key, ListedValue value, Past past) {
+        Write write = writes.of(key).get(value.bytes() - 1);
+        require(!write.refused, Promise.NO_REFUSED_WRITE_APPEARS, "is shown " + write + " of " + key);
+        Long goneNanos = past.gone.remove(write.number);
+        require(
+                goneNanos == null || (mayHaveEnded(write) && wasClockSetBackSince(write.beganNanos)),
+                Promise.EVENTS_NEVER_GO_BACK,
+                "is shown " + write + " of " + key + " again");
+        // A later round gives a value its own timestamp and keeps the ETag, by which alone watches tell a change.
+        boolean repeatsEarlierRound = write.how.conditional()
+                && past.latest != null
+                && past.latest.bytes() == value.bytes()
+                && value.timestamp().compareTo(past.latest.timestamp()) < 0;
+        if (repeatsEarlierRound) {
+            return;
+        }
+        if (isLww() && past.latest != null && !mayBeForgotten(past.latest.timestamp())) {
+            require(
+                    value.timestamp().compareTo(past.latest.timestamp()) >= 0,
+                    Promise.EVENTS_NEVER_GO_BACK,
+                    "is shown " + write + " of " + key + " after write " + past.latest.bytes());
+        }
+        past.latest = value;
+    }
+
+    /** Reads show an ended value again then, and so do watches. */
+    private boolean wasClockSetBackSince(long nanos) {
+        return cluster.nodes().stream().anyMatch(node -> node.clock().wasSetBackSince(nanos));
+    }
+
+    /** After a purge, an older write that nobody had seen may show. */
+    private boolean mayBeForgotten(HybridTimestamp written) {
+        int keepSeconds = cluster.settings().keepSeconds();
+        return keepSeconds > 0 && nowMillis() - written.millis() > keepSeconds * 500L;
+    }
+
+    /** Drops what a resync left out. It may lack a key whose delete had an unknown outcome, so that value may come again. */
+    void synced() {
+        unnamed.forEach(mirror::remove);
+        unnamed.clear();
+        startNanos = Math.min(startNanos, cluster.time().nowNanos());
+    }
+
+    /**
+     * Judges the mirror at a {@code synced}.
+     *
+     * @param cameNanos the mark began after this
+     * @param sentNanos the event was made after this
+     */
+    void requireSynced(WatchEvent.Synced synced, long cameNanos, long sentNanos) {
+        long endsMillis = WatchId.decode(synced.id(), filter).endsMillis();
+        long byIdNanos = cluster.time().nowNanos() - (nowMillis() - endsMillis + skewMillis() + 1) * MILLI;
+        long beganNanos = Math.max(Math.max(cameNanos, sentNanos - OLDEST_MARK_NANOS), byIdNanos);
+        long beganMillis = nowMillis() - (cluster.time().nowNanos() - beganNanos) / MILLI - 1;
+        for (String key : writes.keys()) {
+            List<ListedValue> values = mirror.getOrDefault(key, List.of());
+            for (ListedValue value : values) {
+                require(
+                        value.expiresMillis() > Math.max(endsMillis, beganMillis - 2 * skewMillis()),
+                        Promise.SYNCED_IS_TRUE,
+                        "still has write " + value.bytes() + " of " + key + ", which has ended");
+            }
+            for (Write write : filter.matches(key) ? writes.of(key) : List.<Write>of()) {
+                if (write.promised && write.endedNanos < beganNanos && isOwed(key, write)) {
+                    require(
+                            values.stream().noneMatch(value -> isReplaced(key, value, write)) && has(key, write),
+                            Promise.SYNCED_IS_TRUE,
+                            "has " + shown(key) + " of " + key + " and lacks " + write);
+                }
+            }
+        }
+    }
+
+    private boolean isOwed(String key, Write write) {
+        return write.beganNanos >= startNanos || mirror.containsKey(key);
+    }
+
+    private boolean isReplaced(String key, ListedValue value, Write by) {
+        if (value.bytes() == by.number || (!lasts(by) && mayBeForgotten(by.state.maxTimestamp()))) {
+            return false;
+        }
+        if (isLww()) {
+            return value.timestamp().compareTo(by.state.maxTimestamp()) < 0;
+        }
+        Write shown = writes.of(key).get(value.bytes() - 1);
+        return shown.state != null && replaces(by.state, shown);
+    }
+
+    /** Whether the mirror has the write's value, or a reason not to. */
+    private boolean has(String key, Write write) {
+        if (write.how.deletes() || shown(key).contains(write.number) || mayHaveEnded(write)) {
+            return true;
+        }
+        return writes.of(key).stream()
+                .filter(other -> other != write && !other.refused)
+                .filter(other -> !isLww()
+                        || other.how.deletes()
+                        || mayHaveEnded(other)
+                        || shown(key).contains(other.number))
+                .anyMatch(other -> other.state == null ? mayBeLater(other, write) : replaces(other.state, write));
+    }
+
+    private boolean mayBeLater(Write unknown, Write write) {
+        return write.beganNanos - 3 * SimSettings.MAX_SKEW_MILLIS * MILLI < unknown.endedNanos;
+    }
+
+    /** By dots, because an answer shows a value that has ended as a tombstone. */
+    private boolean replaces(Versioned state, Write write) {
+        Versioned both = write.state.merge(state, cluster.settings().policy());
+        return write.state.values().stream()
+                .anyMatch(value -> WatchedWrites.numberOf(value) == write.number && both.hasReplaced(value.dot()));
+    }
+
+    private static boolean lasts(Write write) {
+        return !write.how.deletes() && write.how.ttlMillis() == 0;
+    }
+
+    private boolean mayHaveEnded(Write write) {
+        long ageMillis = (cluster.time().nowNanos() - write.beganNanos) / MILLI;
+        return write.how.ttlMillis() > 0 && ageMillis + 2 * skewMillis() + 2 >= write.how.ttlMillis();
+    }
+
+    /** All is quiet, and the replicas of the key together show these values. */
+    void requireEqual(String key, List<Sibling> values) {
+        Set<Integer> held = new TreeSet<>();
+        values.forEach(value -> held.add(WatchedWrites.numberOf(value)));
+        boolean isOwed =
+                held.stream().anyMatch(number -> isOwed(key, writes.of(key).get(number - 1)));
+        if (filter.matches(key) && (isOwed || held.isEmpty())) {
+            require(
+                    shown(key).equals(held),
+                    Promise.MIRROR_BECOMES_EQUAL,
+                    "has " + shown(key) + " of " + key + ", and the replicas have " + held);
+        }
+    }
+
+    private boolean isLww() {
+        return cluster.settings().policy() == ConflictPolicy.LWW;
+    }
+
+    private long nowMillis() {
+        return new SimClock(cluster.time()).wallMillis();
+    }
+
+    private long skewMillis() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> node.clock().largestSkewMillis())
+                .max()
+                .orElseThrow();
+    }
+
+    private void require(boolean kept, Promise promise, String found) {
+        if (!kept) {
+            cluster.broken(new Violation(promise, name + " " + found));
+        }
+    }
+}

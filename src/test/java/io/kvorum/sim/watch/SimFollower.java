@@ -1,0 +1,310 @@
+package io.kvorum.sim.watch;
+
+import io.kvorum.bus.CoordinatorMessages.Follow;
+import io.kvorum.bus.CoordinatorMessages.NextEvents;
+import io.kvorum.bus.CoordinatorMessages.Unfollow;
+import io.kvorum.bus.Question;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.request.ListEntry;
+import io.kvorum.request.ListedValue;
+import io.kvorum.request.WatchEvent;
+import io.kvorum.request.WatchEvents;
+import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimProcess;
+import io.kvorum.sim.runtime.SimTime;
+import io.kvorum.storage.journal.KeyFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** A client that follows keys through one node after the other. It pulls events, and hands them to its {@link MirrorJudge}. */
+public final class SimFollower {
+    private static final long MILLI = 1_000_000;
+    private static final long SILENCE_NANOS = 5_010 * MILLI;
+    private static final long TIMEOUT_MILLIS = 15_000;
+    private static final long HOP_NANOS = 100_000;
+
+    private final SimCluster cluster;
+    private final String name;
+    private final WatchRequest request;
+    private final MirrorJudge judge;
+    private final List<String> heard = new ArrayList<>();
+    private Predicate<WatchEvent> breaksAfter = event -> false;
+    private boolean isJudged = true;
+    private boolean isPaused;
+    private String id;
+    private long syncedNanos = -1;
+    private FailureCode lastFailure;
+    /** Null while it is away. */
+    private Stream stream;
+
+    public SimFollower(SimCluster cluster, WatchedWrites writes, String name, WatchRequest request) {
+        this.cluster = cluster;
+        this.name = name;
+        this.request = request;
+        this.judge = new MirrorJudge(cluster, writes, name, new KeyFilter(request.prefix(), request.exact()));
+    }
+
+    public MirrorJudge mirror() {
+        return judge;
+    }
+
+    boolean isConnected() {
+        return stream != null;
+    }
+
+    /** When it last heard {@code synced}; negative before. */
+    public long syncedNanos() {
+        return syncedNanos;
+    }
+
+    /** The code of the last refusal, {@code stale} or {@code error}; null before. */
+    FailureCode lastFailure() {
+        return lastFailure;
+    }
+
+    /** The events since the last call, as in {@code put a/1=2}. Of several {@code synced} or {@code stale} in a row it keeps one. */
+    public List<String> takeHeard() {
+        List<String> taken = List.copyOf(heard);
+        heard.clear();
+        return taken;
+    }
+
+    /** The connection breaks behind each event that passes this test. */
+    void breakAfter(Predicate<WatchEvent> test) {
+        breaksAfter = test;
+    }
+
+    /** For a store that may lose acknowledged writes: only silence and the final mirror are judged. */
+    void expectLosses() {
+        isJudged = false;
+    }
+
+    /** Asks for no more events until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+    }
+
+    void resume() {
+        if (isPaused && stream != null) {
+            stream.signalledNanos = now();
+        }
+        isPaused = false;
+        if (stream != null) {
+            stream.pull();
+        }
+    }
+
+    /** Follows through this node, from the last id on. */
+    public void connect(SimNode node) {
+        leave();
+        if (node.isRunning()) {
+            cluster.log(() -> name + " connects to " + node.id() + " with " + request);
+            stream = new Stream(node);
+            stream.open();
+        }
+    }
+
+    public void leave() {
+        Stream left = stream;
+        stream = null;
+        if (left != null) {
+            left.close();
+        }
+    }
+
+    private long now() {
+        return cluster.time().nowNanos();
+    }
+
+    private void note(String event) {
+        cluster.log(() -> name + " hears " + event);
+        cluster.time().trace(event, name.hashCode());
+        cluster.coverage().count("follower heard " + event.split(" ", 2)[0]);
+        if (heard.isEmpty()
+                || event.contains(" ")
+                || !heard.get(heard.size() - 1).equals(event)) {
+            heard.add(event);
+        }
+    }
+
+    private void failed(Throwable failure) {
+        cluster.log(() -> name + " is told: " + failure.getMessage());
+        lastFailure = failure instanceof KvorumException known ? known.code() : FailureCode.INTERNAL;
+        cluster.coverage().count("follower told " + lastFailure.code());
+        if (lastFailure == FailureCode.INTERNAL || lastFailure == FailureCode.INVALID_REQUEST) {
+            cluster.broken(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
+        }
+    }
+
+    private void put(ListEntry entry) {
+        List<Integer> numbers = entry.values().stream().map(ListedValue::bytes).toList();
+        note("put " + entry.key() + "="
+                + numbers.stream().sorted().map(String::valueOf).collect(Collectors.joining("+")));
+        boolean isAsAsked = request.values()
+                ? entry.versioned().values().stream()
+                        .map(WatchedWrites::numberOf)
+                        .toList()
+                        .equals(numbers)
+                : entry.versioned() == null;
+        if (!isAsAsked) {
+            cluster.broken(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, name + " heard " + entry));
+        }
+        if (numbers.size() > 1) {
+            cluster.coverage().count("follower heard siblings");
+        }
+        judge.changed(entry.key(), entry.values());
+    }
+
+    /** One connection. */
+    private final class Stream {
+        private final SimNode node;
+        private final SimProcess life;
+        private final long cameNanos = now();
+        private boolean resumes = id != null;
+        private long number;
+        private boolean isPulling;
+        private long signalledNanos;
+
+        Stream(SimNode node) {
+            this.node = node;
+            this.life = node.process();
+        }
+
+        void open() {
+            WatchRequest since =
+                    new WatchRequest(request.prefix(), request.exact(), request.state(), request.values(), id);
+            ask(new Follow(since), follower -> {
+                number = follower;
+                signalledNanos = now();
+                if (stream == this) {
+                    pull();
+                } else {
+                    close();
+                }
+            });
+        }
+
+        void close() {
+            if (number != 0 && node.process() == life) {
+                node.receive(new Unfollow(number), TIMEOUT_MILLIS, done -> {}, () -> {});
+            }
+        }
+
+        void pull() {
+            if (stream == this && number != 0 && !isPaused && !isPulling) {
+                isPulling = true;
+                long askedNanos = now();
+                ask(new NextEvents(number), events -> take(events, askedNanos));
+            }
+        }
+
+        private <A> void ask(Question<A> question, Consumer<A> answered) {
+            if (node.process() != life) {
+                end();
+                return;
+            }
+            // A node that loses power resets no connection.
+            SimTime.Cancel timeout = cluster.time().after(TIMEOUT_MILLIS * MILLI, () -> {
+                requireNoSilence();
+                end();
+            });
+            node.receive(
+                    question,
+                    TIMEOUT_MILLIS,
+                    answer -> cluster.time().after(HOP_NANOS, () -> {
+                        timeout.cancel();
+                        if (answer.succeeded()) {
+                            answered.accept(answer.result());
+                        } else {
+                            failed(answer.cause());
+                            end();
+                        }
+                    }),
+                    this::end);
+        }
+
+        private void end() {
+            if (stream == this) {
+                leave();
+            }
+        }
+
+        private void requireNoSilence() {
+            boolean isExcused =
+                    stream != this || isPaused || node.process() != life || node.wasPausedSince(signalledNanos);
+            if (!isExcused && now() - signalledNanos > SILENCE_NANOS) {
+                cluster.broken(new Violation(
+                        Promise.NEVER_SILENT,
+                        name + " waited " + (now() - signalledNanos) / MILLI + " ms at " + node.id()));
+            }
+        }
+
+        private void take(WatchEvents events, long askedNanos) {
+            isPulling = false;
+            requireNoSilence();
+            for (WatchEvent event : events.events()) {
+                if (stream != this) {
+                    return;
+                }
+                take(event, askedNanos);
+                if (breaksAfter.test(event)) {
+                    end();
+                }
+            }
+            if (events.last()) {
+                end();
+            }
+            pull();
+        }
+
+        private void take(WatchEvent event, long askedNanos) {
+            id = event.id() == null ? id : event.id();
+            // Reads by an old member list, or of a disk whose loss nobody has noticed, promise nothing.
+            boolean isStrict = isJudged && cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+            if (!isStrict) {
+                judge.forgetPast();
+            }
+            if (event instanceof WatchEvent.Put put) {
+                put(put.entry());
+            } else if (event instanceof WatchEvent.Delete delete) {
+                note("delete " + delete.key());
+                judge.changed(delete.key(), List.of());
+            } else if (event instanceof WatchEvent.Expire expire) {
+                note("expire " + expire.key());
+                judge.changed(expire.key(), List.of());
+            } else if (event instanceof WatchEvent.Resync) {
+                note("resync");
+                resumes = false;
+                judge.resync();
+            } else if (event instanceof WatchEvent.Synced synced) {
+                synced(synced, askedNanos, isStrict);
+            } else {
+                note(event instanceof WatchEvent.Stale ? "stale" : "error");
+                failed(event instanceof WatchEvent.Stale stale ? stale.cause() : ((WatchEvent.Failed) event).cause());
+                signalledNanos = now();
+            }
+        }
+
+        private void synced(WatchEvent.Synced synced, long askedNanos, boolean isStrict) {
+            note("synced");
+            if (resumes) {
+                cluster.coverage().count("follower resumed without resync");
+                resumes = false;
+            }
+            signalledNanos = now();
+            syncedNanos = now();
+            judge.synced();
+            if (isStrict) {
+                judge.requireSynced(synced, cameNanos, askedNanos);
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.kvorum.sim.watch;
+
+import static io.kvorum.sim.watch.WatchScript.PREFIX;
+import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
+import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.WatchRequest;
+import org.junit.jupiter.api.Test;
+
+/** What followers of a simulated cluster hear while nothing goes wrong. */
+class WatchEventsTest {
+    private final WatchScript script = new WatchScript();
+
+    @Test
+    void follower_hears_the_state_and_then_puts_deletes_and_ends() {
+        script.writeAll(1, "a/1", PUT);
+        script.writeAll(1, "b/1", PUT);
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+
+        assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/1=1", "synced");
+        script.writeAll(3, "a/2", PUT.ttl(300));
+        script.writeAll(3, "b/1", PUT);
+        script.writeAll(1, "a/1", DELETE);
+        assertThat(script.changes(follower, 0)).containsExactly("put a/2=1", "delete a/1");
+        assertThat(script.changes(follower, 300)).containsExactly("expire a/2");
+    }
+
+    @Test
+    void follower_without_state_begins_at_synced() {
+        script.writeAll(1, "a/1", PUT);
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, false, false, null));
+
+        assertThat(script.connect(follower, 2)).containsExactly("synced");
+        script.writeAll(1, "a/1", PUT);
+        assertThat(script.changes(follower, 0)).containsExactly("put a/1=2");
+    }
+
+    @Test
+    void follower_without_state_has_an_id_before_its_first_change() {
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, false, false, null));
+        follower.pause();
+        follower.connect(script.node(2));
+        script.pass(WatchScript.MOVE_MILLIS);
+        script.writeAll(1, "a/1", PUT);
+        follower.resume();
+
+        assertThat(script.untilSynced(follower)).startsWith("synced", "put a/1=1");
+    }
+
+    @Test
+    void values_are_read_for_a_follower_that_joins_a_view_without_them() {
+        script.writeAll(1, "a/1", PUT);
+        script.follow(1);
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+
+        assertThat(script.connect(follower, 1)).containsExactly("resync", "put a/1=1", "synced");
+    }
+
+    @Test
+    void followers_of_nested_prefixes_each_hear_their_keys() {
+        SimFollower outer = script.follow(1);
+        SimFollower inner = script.follower(new WatchRequest("a/b/", false, true, false, null));
+        script.connect(inner, 1);
+        script.writeAll(2, "a/b/1", PUT);
+        script.writeAll(2, "a/c", PUT);
+
+        assertThat(script.changes(outer, 0)).containsExactly("put a/b/1=1", "put a/c=1");
+        assertThat(script.changes(inner, 0)).containsExactly("put a/b/1=1");
+    }
+
+    @Test
+    void follower_of_one_key_hears_no_other() {
+        script.writeAll(1, "a/1", PUT);
+        SimFollower follower = script.follower(new WatchRequest("a/1", true, true, true, null));
+
+        assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/1=1", "synced");
+        script.writeAll(1, "a/10", PUT);
+        script.writeAll(1, "a/1", DELETE);
+        assertThat(script.changes(follower, 0)).containsExactly("delete a/1");
+        follower.leave();
+        script.writeAll(1, "a/1", PUT);
+        assertThat(script.connect(follower, 3)).containsExactly("put a/1=3", "synced");
+    }
+
+    @Test
+    void follower_hears_of_a_lock_that_is_taken_freed_and_ends() {
+        SimFollower follower = script.follower(new WatchRequest("lock", true, true, true, null));
+        script.connect(follower, 2);
+
+        script.write(1, "lock", PUT.conditionally());
+        assertThat(script.changes(follower, 20)).containsExactly("put lock=1");
+        script.write(3, "lock", DELETE.conditionally());
+        assertThat(script.changes(follower, 20)).containsExactly("delete lock");
+        script.write(1, "lock", PUT.conditionally().ttl(300));
+        assertThat(script.changes(follower, 400)).containsExactly("put lock=3", "expire lock");
+    }
+
+    @Test
+    void resumed_follower_hears_only_what_it_missed() {
+        script.writeAll(1, "a/deleted", PUT);
+        script.writeAll(1, "a/ended", PUT.ttl(1_000));
+        script.writeAll(1, "a/same", PUT);
+        SimFollower follower = script.follow(1);
+        follower.leave();
+        script.writeAll(2, "a/deleted", DELETE);
+        script.writeAll(2, "a/new", PUT);
+        script.pass(1_000);
+
+        assertThat(script.connect(follower, 3))
+                .containsExactly("delete a/deleted", "expire a/ended", "put a/new=1", "synced");
+    }
+
+    @Test
+    void quiet_keys_are_not_read_and_a_node_without_followers_stops_polling() {
+        script.writeAll(1, "a/1", PUT);
+        script.writeAll(1, "a/ends", PUT.ttl(200));
+        SimFollower follower = script.follow(1);
+        assertThat(script.changes(follower, 300)).containsExactly("expire a/ends");
+        long reads = script.cluster().calls("fetch", "sweep");
+        script.pass(12_000);
+
+        assertThat(follower.takeHeard()).containsExactly("synced");
+        assertThat(script.cluster().calls("fetch", "sweep")).isEqualTo(reads);
+        follower.leave();
+        script.pass(62_000);
+        long polls = script.cluster().calls("poll", "subscribe");
+        script.pass(5_000);
+        assertThat(script.cluster().calls("poll", "subscribe")).isEqualTo(polls);
+        assertThat(script.node(1).process().coordinator().watches().bytes()).isZero();
+    }
+}

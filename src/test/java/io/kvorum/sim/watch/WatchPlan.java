@@ -1,0 +1,100 @@
+package io.kvorum.sim.watch;
+
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Upgrade;
+import io.kvorum.sim.faults.Fault;
+import io.kvorum.sim.faults.Fault.Kind;
+import io.kvorum.version.ConflictPolicy;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * What a seed of the simulation with followers draws.
+ *
+ * @param watchBytes {@code limits.watchBytes}
+ * @param losesWrites whether the faults may take acknowledged writes from the store, which then goes back
+ */
+public record WatchPlan(
+        SimSettings settings, List<Fault> faults, Upgrade upgrade, long watchBytes, boolean losesWrites) {
+    private static final long AMPLE_BYTES = 1 << 20;
+    /** The least holds one view without its values, and journals of eight keys. */
+    private static final List<Long> WATCH_BYTES = List.of(8_192L, 12_000L, AMPLE_BYTES, AMPLE_BYTES);
+
+    private static final int MOST_NODES = 5;
+    private static final int PLAIN_CALLS = 20;
+    private static final int THINK_MILLIS = 2_000;
+    private static final Set<Kind> BRING_BACK_OLD_RECORDS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
+
+    /** Every twelfth cluster has one node, every sixth removes tombstones, every seventh is upgraded, and every fifth loses writes. */
+    public static WatchPlan draw(long seed) {
+        Random random = new Random(seed * Upgrade.SPREAD);
+        boolean purges = seed % 6 == 4;
+        SimSettings settings = settings(SimSettings.draw(random), seed % 12 == 0, purges);
+        boolean losesWrites = seed % 5 == 0 && !purges;
+        long lengthMillis = settings.lengthMillis();
+        List<Fault> faults = Fault.draw(random, settings, lengthMillis);
+        faults.addAll(Fault.draw(
+                random,
+                settings,
+                lengthMillis,
+                random.nextInt(5),
+                Kind.JOIN,
+                Kind.LEAVE,
+                Kind.EMPTY_DISK,
+                Kind.CUT_OFF,
+                Kind.KILL,
+                Kind.CLOCK_SKEW));
+        int mostLostDisks = losesWrites ? 2 : Math.min(1, settings.spec().w() - 1);
+        faults.removeIf(fault -> !losesWrites && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
+        faults.removeAll(faults.stream()
+                .filter(fault -> fault.kind() == Kind.EMPTY_DISK)
+                .skip(mostLostDisks)
+                .toList());
+        Upgrade upgrade = seed % 7 == 0 ? Upgrade.early(settings) : Upgrade.done(settings);
+        return new WatchPlan(
+                settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites);
+    }
+
+    /** One client of other keys is left, whose pace sets the length of the run. */
+    private static SimSettings settings(SimSettings drawn, boolean alone, boolean purges) {
+        return new SimSettings(
+                alone ? 1 : Math.min(drawn.nodes(), MOST_NODES),
+                alone ? 0 : drawn.spare(),
+                alone ? new QuorumSpec(1, 1, 1) : drawn.spec(),
+                drawn.policy(),
+                drawn.repair(),
+                drawn.vnodes(),
+                4 * drawn.segmentBytes(),
+                drawn.batchRecords(),
+                drawn.hintRecords(),
+                drawn.siblings(),
+                drawn.snapshotMillis(),
+                Math.max(500, drawn.peerTimeoutMillis()),
+                1,
+                purges ? 6 * PLAIN_CALLS : PLAIN_CALLS,
+                drawn.coldKeys(),
+                THINK_MILLIS,
+                purges ? SimSettings.SHORT_KEEP_SECONDS : 0,
+                0);
+    }
+
+    /** Whether conditional writes are possible, and no key loses the majority of its replicas: nobody could read it then. */
+    boolean keepsReservedKeys() {
+        boolean losesDisk = faults.stream().anyMatch(fault -> fault.kind() == Kind.EMPTY_DISK);
+        return settings.policy() == ConflictPolicy.LWW
+                && !losesWrites
+                && (!losesDisk || settings.spec().n() > 2);
+    }
+
+    boolean isShortOfMemory() {
+        return watchBytes < AMPLE_BYTES;
+    }
+
+    /** What the nodes are configured with beside the settings. */
+    public JsonObject config() {
+        return new JsonObject().put("limits", new JsonObject().put("watchBytes", watchBytes));
+    }
+}

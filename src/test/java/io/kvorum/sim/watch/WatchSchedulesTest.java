@@ -1,0 +1,429 @@
+package io.kvorum.sim.watch;
+
+import static io.kvorum.sim.watch.WatchScript.MOVE_MILLIS;
+import static io.kvorum.sim.watch.WatchScript.PREFIX;
+import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
+import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages.MarkNow;
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.WatchEvent;
+import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.cluster.SimSettings;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Schedules of watches that random seeds meet too rarely, in the order of the rules of {@code src/docs/internals/watches.md}. */
+class WatchSchedulesTest {
+    private static final String KEY = "a/key";
+    private static final WatchRequest WITH_STATE = new WatchRequest(PREFIX, false, true, false, null);
+
+    @Test
+    void write_at_a_member_that_still_receives_its_keys_is_heard_when_it_has_them() {
+        WatchScript script = WatchScript.with("{}");
+        SimFollower follower = script.follow(1);
+        String key = joinWithoutTransfer(script);
+        script.untilSynced(follower);
+        script.writeOnly(4, key, PUT);
+        assertThat(script.changes(follower, MOVE_MILLIS)).isEmpty();
+
+        script.drop("4>. replicate");
+        script.until("the transfer", () -> !script.node(4).process().isReceiving());
+        assertThat(script.changes(follower, 5_000)).containsExactly("put " + key + "=1");
+    }
+
+    /** Returns a key of the new member and node 3. */
+    private static String joinWithoutTransfer(WatchScript script) {
+        script.drop("4>. transfer");
+        script.join(4);
+        script.start(4);
+        script.until("the join", () -> IntStream.rangeClosed(1, 4)
+                .allMatch(at -> script.node(at).process().topology().isMember("node4")));
+        script.pass(1_000);
+        return keyOfNodes3And4(script);
+    }
+
+    private static String keyOfNodes3And4(WatchScript script) {
+        Topology topology = script.node(4).process().topology();
+        return IntStream.range(0, 100)
+                .mapToObj(i -> PREFIX + i)
+                .filter(key ->
+                        script.cluster().replicas(topology, key).containsAll(List.of(script.node(3), script.node(4))))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void write_on_one_replica_is_heard() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.writeOnly(3, KEY, PUT);
+
+        assertThat(script.changes(follower, 100)).containsExactly("put a/key=1");
+    }
+
+    @Test
+    void put_and_delete_that_a_full_journal_dropped_are_found_by_a_sweep() {
+        WatchScript script = WatchScript.shortOfMemory();
+        script.writeAll(1, "a/deleted", PUT);
+        SimFollower follower = script.follow(1);
+        script.hold("1>3 poll");
+        script.writeAll(1, "a/0", PUT);
+        script.writeOnly(3, KEY, PUT);
+        script.writeOnly(3, "a/deleted", DELETE);
+        IntStream.range(0, 8).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        assertThat(script.changes(follower, 0)).hasSize(9);
+
+        script.release();
+        assertThat(script.changes(follower, 100)).containsExactlyInAnyOrder("put a/key=1", "delete a/deleted");
+    }
+
+    @Test
+    void sweep_finds_a_value_that_has_ended_only_by_the_members_clock() {
+        WatchScript script = new WatchScript();
+        script.writeOnly(3, KEY, PUT.ttl(1_000));
+        script.node(3).clock().skew(2_000);
+
+        assertThat(script.connect(script.follower(WITH_STATE), 1)).containsExactly("resync", "put a/key=1", "synced");
+    }
+
+    @Test
+    void value_that_was_sent_outlives_the_replica_that_had_it_alone() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        SimFollower follower = script.follow(1);
+        script.drop("1>3 fetch");
+        script.writeOnly(2, KEY, PUT);
+
+        script.untilShown(follower, KEY, 2);
+        script.node(1).kill();
+        script.node(2).kill();
+        script.drop("");
+        script.start(1);
+        script.pass(2_000);
+        script.connect(follower, 3);
+
+        assertThat(follower.mirror().shown(KEY)).containsExactly(2);
+    }
+
+    @Test
+    void half_written_round_is_not_sent() {
+        WatchScript script = new WatchScript();
+        script.write(1, KEY, PUT.conditionally());
+        List<SimFollower> followers =
+                IntStream.rangeClosed(1, 3).mapToObj(script::follow).toList();
+        script.hold(".>. accept");
+        script.begin(1, KEY, PUT.conditionally());
+        followers.forEach(
+                follower -> assertThat(script.changes(follower, MOVE_MILLIS)).isEmpty());
+
+        script.release();
+        followers.forEach(follower -> assertThat(script.changes(follower, 100)).containsExactly("put a/key=2"));
+    }
+
+    @Test
+    void slow_read_is_not_overtaken_by_the_next_one() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>. replicate");
+        script.write(1, KEY, PUT.w(QuorumLevel.ONE));
+        script.pass(MOVE_MILLIS);
+        script.writeAll(2, KEY, PUT);
+        script.release();
+
+        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1", "put a/key=2");
+    }
+
+    @Test
+    void read_that_leaves_out_the_announcing_replica_settles_nothing() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>3 fetch");
+        script.writeOnly(3, KEY, PUT);
+        assertThat(script.changes(follower, 200)).isEmpty();
+
+        // The late answer comes, and no repair can make another replica announce it.
+        script.node(1).disk().limitTo(0);
+        script.drop("[13]>. replicate");
+        script.release();
+        long reads = script.cluster().calls("fetch");
+        script.pass(100);
+        assertThat(script.cluster().calls("fetch"))
+                .as("reads after the late answer")
+                .isGreaterThan(reads);
+        script.node(1).disk().limitTo(Long.MAX_VALUE);
+        script.drop("");
+        script.untilShown(follower, KEY, 1);
+    }
+
+    @Test
+    void replica_that_said_nothing_does_not_count_before_it_has_answered_the_read() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        script.writeOnly(3, KEY, DELETE);
+        SimFollower follower = script.follower(WITH_STATE);
+        script.hold("1>3 fetch");
+        follower.connect(script.node(1));
+
+        assertThat(script.changes(follower, 300))
+                .as("events while the mark waits for node 3")
+                .isEmpty();
+        script.release();
+        script.untilSynced(follower);
+        assertThat(follower.mirror().shown(KEY)).isEmpty();
+    }
+
+    @Test
+    void node_that_is_cut_off_says_stale_and_ends_the_stream_also_where_one_replica_answers_reads() {
+        WatchScript script = WatchScript.with("{\"quorum\":{\"r\":1}}");
+        SimFollower follower = script.follow(1);
+        script.drop("1>. .*|.>1 .*");
+        script.write(2, KEY, PUT);
+        script.until("the end of the stream", () -> !follower.isConnected());
+
+        assertThat(follower.takeHeard()).containsExactly("stale");
+        assertThat(follower.lastFailure()).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
+        assertThat(script.connect(follower, 2)).containsExactly("put a/key=1", "synced");
+    }
+
+    @Test
+    void member_that_still_receives_its_keys_does_not_count() {
+        WatchScript script = WatchScript.with("{}");
+        joinWithoutTransfer(script);
+        script.node(3).kill();
+        SimFollower follower = script.follower(WITH_STATE);
+        follower.connect(script.node(1));
+        script.pass(5_000);
+
+        assertThat(follower.takeHeard()).containsExactly("stale");
+    }
+
+    @Test
+    void follower_at_a_node_that_learns_of_a_join_late_hears_the_new_members_write() {
+        WatchScript script = WatchScript.with("{}");
+        SimFollower follower = script.follow(2);
+        script.node(2).pause();
+        script.join(4);
+        script.start(4);
+        script.until("the join", () -> script.node(4).process().topology().isMember("node4"));
+        script.pass(1_000);
+        String key = keyOfNodes3And4(script);
+        script.writeOnly(4, key, PUT);
+        script.node(2).resume();
+
+        script.untilShown(follower, key, 1);
+        assertThat(script.untilSynced(follower)).doesNotContain("resync");
+    }
+
+    @Test
+    void node_that_lags_sends_a_new_follower_nothing_until_it_has_caught_up() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        script.follow(3);
+        SimFollower follower = script.follow(1);
+        script.hold("3>. poll");
+        script.writeAll(1, "a/other", PUT);
+        script.drop(".>3 replicate|1>3 fetch");
+        script.write(1, KEY, PUT);
+        script.untilShown(follower, KEY, 2);
+        SimFollower fresh = script.follower(WITH_STATE);
+        fresh.connect(script.node(3));
+
+        assertThat(script.changes(fresh, 200)).isEmpty();
+        script.release();
+        assertThat(fresh.mirror().shown(KEY)).containsExactly(2);
+    }
+
+    @Test
+    void paused_follower_that_missed_a_dropped_delete_gets_resync_and_again_after_a_break() {
+        WatchScript script = WatchScript.shortOfMemory();
+        script.writeAll(1, "a/stays", PUT);
+        script.writeAll(1, KEY, PUT);
+        SimFollower follower = script.follow(1);
+        follower.pause();
+        script.writeAll(1, "a/stays", PUT);
+        script.writeAll(1, KEY, DELETE);
+        for (int i = 0; i < 16; i++) {
+            script.writeAll(1, PREFIX + i, PUT);
+            script.writeAll(1, PREFIX + i, DELETE);
+        }
+        follower.takeHeard();
+        follower.breakAfter(event -> event instanceof WatchEvent.Resync);
+        follower.resume();
+        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("resync");
+
+        follower.breakAfter(event -> false);
+        assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/stays=2", "synced");
+    }
+
+    @Test
+    void follower_that_breaks_off_inside_a_resync_begins_it_again() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        SimFollower follower = script.follower(WITH_STATE);
+        follower.breakAfter(event -> event instanceof WatchEvent.Resync);
+        follower.connect(script.node(1));
+        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("resync");
+
+        follower.breakAfter(event -> false);
+        assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/key=1", "synced");
+    }
+
+    @Test
+    void follower_that_was_away_while_the_journals_ended_gets_resync() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        follower.leave();
+        script.writeAll(1, KEY, PUT);
+        for (int at : List.of(2, 3)) {
+            script.node(at).kill();
+            script.start(at);
+        }
+        script.pass(2_000);
+
+        assertThat(script.connect(follower, 1)).containsExactly("resync", "put a/key=1", "synced");
+    }
+
+    @Test
+    void delete_after_the_journals_have_answered_reaches_the_resumed_follower() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        SimFollower follower = script.follow(1);
+        script.drop("3>1 replay");
+        follower.connect(script.node(3));
+        script.pass(MOVE_MILLIS);
+        script.writeAll(1, KEY, DELETE);
+
+        assertThat(script.untilSynced(follower)).containsExactly("delete a/key", "synced");
+    }
+
+    @Test
+    void rolling_restart_under_writes_brings_no_resync() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        for (int at = 1; at <= 3; at++) {
+            int next = at % 3 + 1;
+            script.ask(at, new MarkNow());
+            script.node(at).stop();
+            script.until("the stop", () -> !follower.isConnected());
+            script.write(next, KEY, PUT);
+            assertThat(script.connect(follower, next)).containsExactly("put a/key=" + at, "synced");
+            script.pass(500);
+            script.start(at);
+            script.pass(2_000);
+        }
+    }
+
+    @Test
+    void ended_value_does_not_return_at_a_node_whose_clock_is_behind() {
+        WatchScript script = new WatchScript();
+        script.node(1).clock().skew(500);
+        SimFollower follower = script.follow(1);
+        script.writeAll(2, KEY, PUT.ttl(600));
+        assertThat(script.changes(follower, 200)).containsExactly("put a/key=1", "expire a/key");
+
+        assertThat(script.connect(follower, 2)).containsExactly("expire a/key", "synced");
+    }
+
+    @Test
+    void follower_hears_of_an_end_that_the_view_saw_before_its_clock_was_set_back() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT.ttl(400));
+        SimFollower follower = script.follow(1);
+        script.node(2).clock().skew(500);
+        script.follow(2);
+        script.node(2).clock().skew(0);
+        script.connect(follower, 2);
+
+        assertThat(script.changes(follower, 400)).containsExactly("expire a/key");
+    }
+
+    @Test
+    void value_that_returned_when_the_clock_was_set_back_ends_again_at_the_next_node() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.writeAll(1, KEY, PUT.ttl(100));
+        assertThat(script.changes(follower, 200)).containsExactly("put a/key=1", "expire a/key");
+        assertThat(script.connect(follower, 1)).endsWith("synced");
+
+        follower.breakAfter(event -> event instanceof WatchEvent.Put);
+        script.node(1).clock().skew(-2_000);
+        // The sweep after a member's restart finds the value.
+        script.node(3).kill();
+        script.start(3);
+        script.untilShown(follower, KEY, 1);
+        script.connect(follower, 2);
+
+        assertThat(follower.mirror().shown(KEY)).isEmpty();
+    }
+
+    @Test
+    void resumed_follower_gets_resync_before_a_missed_value_whose_end_its_id_covers() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>. replay");
+        follower.connect(script.node(1));
+        script.pass(MOVE_MILLIS);
+        script.node(1).clock().skew(-2_000);
+        script.writeAll(1, KEY, PUT.ttl(500));
+        script.release();
+
+        assertThat(script.changes(follower, 0)).containsExactly("resync", "put a/key=1");
+    }
+
+    @Test
+    void prefix_that_is_too_large_is_refused_and_a_smaller_one_goes_on() {
+        WatchScript script = WatchScript.shortOfMemory();
+        IntStream.range(0, 20).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        SimFollower small = script.follower(new WatchRequest("b", true, true, false, null));
+        script.connect(small, 1);
+        SimFollower large = script.follower(WITH_STATE);
+        large.connect(script.node(1));
+
+        assertThat(script.changes(large, MOVE_MILLIS)).containsExactly("error");
+        assertThat(large.lastFailure()).isEqualTo(FailureCode.PREFIX_TOO_LARGE);
+        assertThat(large.isConnected()).isFalse();
+        script.writeAll(1, "b", PUT);
+        assertThat(script.changes(small, 0)).containsExactly("put b=1");
+        assertThat(script.node(1).process().coordinator().watches().bytes()).isLessThan(3_000);
+    }
+
+    @Test
+    void values_are_sent_although_there_is_no_room_to_keep_them() {
+        WatchScript script = WatchScript.shortOfMemory();
+        IntStream.range(0, 15).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+
+        assertThat(script.connect(follower, 1)).hasSize(1 + 15 + 1);
+        script.pass(MOVE_MILLIS);
+        assertThat(script.node(1).process().coordinator().watches().bytes()).isLessThanOrEqualTo(8_192);
+    }
+
+    @Test
+    void lock_that_ended_and_was_purged_is_heard_when_it_is_taken_again() {
+        WatchScript script = new WatchScript(SimSettings.of(3).purging(), new JsonObject());
+        SimFollower follower = script.follow(1);
+        script.write(2, KEY, PUT.conditionally().ttl(100));
+        script.pass(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
+        script.until("the purge", () -> script.cluster().nodes().stream().allMatch(node -> node.held(KEY) == null));
+        script.write(3, KEY, PUT.conditionally());
+
+        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("put a/key=1", "expire a/key", "put a/key=2");
+    }
+
+    @Test
+    void cluster_that_is_held_at_an_older_level_refuses_followers() {
+        WatchScript script = WatchScript.with("{\"cluster\":{\"maxLevel\":4}}");
+        SimFollower follower = script.follower(WITH_STATE);
+        follower.connect(script.node(1));
+        script.until("the refusal", () -> !follower.isConnected());
+
+        assertThat(follower.lastFailure()).isEqualTo(FailureCode.LEVEL_NOT_REACHED);
+        assertThat(script.cluster().calls("subscribe", "poll")).isZero();
+    }
+}
