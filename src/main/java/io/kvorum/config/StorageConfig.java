@@ -18,7 +18,7 @@ public record StorageConfig(EngineType engine, Long cacheBytes) {
             "storage.engine",
             new ChoiceType<>(EngineType.class),
             DEFAULT.engine(),
-            "Where the records are kept: all in memory, or on disk in RocksDB, which is experimental."
+            "Where the records are kept: all in memory, or on disk in RocksDB."
                     + " A node converts its data when it starts with the other engine. Members may differ.");
 
     static final ConfigField<Long> CACHE = ConfigField.of(

@@ -1,6 +1,7 @@
 package io.kvorum.runtime;
 
 import io.kvorum.storage.StorageException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import org.rocksdb.util.Environment;
 /** Loads RocksDB, which is optional. JNI binds to the names of its classes, so no jar of Kvorum holds a relocated copy. */
 final class RocksLibrary {
     static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
+
+    private static final long UNPACKED_BYTES = 32L << 20;
 
     private static boolean loaded;
 
@@ -66,9 +69,17 @@ final class RocksLibrary {
         RocksDB.loadLibrary();
     }
 
+    /** The temporary directory often shares its disk with the data, and a node must start when that is full. */
+    private static Path placeWithRoom() {
+        File usual = new File(System.getProperty("java.io.tmpdir"));
+        File inMemory = new File("/dev/shm");
+        boolean isFull = usual.getTotalSpace() > 0 && usual.getUsableSpace() < UNPACKED_BYTES;
+        return (isFull && inMemory.getUsableSpace() >= UNPACKED_BYTES ? inMemory : usual).toPath();
+    }
+
     /** RocksDB would delete its copy only at a normal exit, and leave 17 MB behind at each crash. */
     private static void unpackAndLoad() throws IOException {
-        Path directory = Files.createTempDirectory("kvorum-rocksdb");
+        Path directory = Files.createTempDirectory(placeWithRoom(), "kvorum-rocksdb");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
