@@ -13,6 +13,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
@@ -82,6 +83,8 @@ final class RocksOptions implements AutoCloseable {
                 .setLevel0SlowdownWritesTrigger(2 * MAX_LEVEL0_FILES)
                 .setLevel0StopWritesTrigger(3 * MAX_LEVEL0_FILES)
                 .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
+                // A file with two kinds of row would overlap all records before its own, and have them rewritten.
+                .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
                 .setTargetFileSizeBase(fileBytes)
                 .setMaxBytesForLevelBase(FILES_OF_FIRST_LEVEL * fileBytes)
                 .setMaxCompactionBytes(compactionBytes)

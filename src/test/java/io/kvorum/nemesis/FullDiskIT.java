@@ -43,6 +43,7 @@ class FullDiskIT {
         disk = new SmallDisk(volume);
         String address = "127.0.0.1:" + FreePorts.some(1).get(0);
         List<String> java = List.of(
+                "-Djava.io.tmpdir=" + volume,
                 "-jar",
                 Java.kvorumJar().toString(),
                 "server",

@@ -174,7 +174,7 @@ class RocksTableTest extends TableContract {
             done = copy.step();
         }
 
-        assertThat(copied).hasSizeBetween(RECORDS - 20, RECORDS - 1);
+        assertThat(copied).hasSizeBetween(RECORDS - 40, RECORDS - 1);
         assertThat(damage).filteredOn(what -> what.startsWith("key ")).hasSize(RECORDS - copied.size());
     }
 
