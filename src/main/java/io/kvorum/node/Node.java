@@ -180,7 +180,8 @@ public final class Node {
             trimTimer = MemoryTrimmer.start(vertx);
         }
         JvmMeters.register(registry);
-        load = new ServerLoad(config.limits(), loops.ofHttp().size(), memory::bodyBytes, registry);
+        load = new ServerLoad(
+                config.limits(), NodeOptions.isOnDisk(config), loops.ofHttp().size(), memory::bodyBytes, registry);
         shared = new LoopPorts.Shared(
                 config,
                 timers,

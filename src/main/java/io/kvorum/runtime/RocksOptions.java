@@ -42,11 +42,6 @@ final class RocksOptions implements AutoCloseable {
     private static final int BLOCK_BYTES = 8 << 10;
 
     private static final int BLOOM_BITS_PER_KEY = 10;
-    private static final int MAX_OPEN_FILES = 4_096;
-    /** Under a lower limit, connections may take all descriptors but the few hundred that a node keeps for files. */
-    private static final int AMPLE_DESCRIPTORS = 32_768;
-
-    private static final int FEW_OPEN_FILES = 192;
     private static final int DELETION_WINDOW = 8_192;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
@@ -88,7 +83,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTargetFileSizeBase(fileBytes)
                 .setMaxBytesForLevelBase(FILES_OF_FIRST_LEVEL * fileBytes)
                 .setMaxCompactionBytes(compactionBytes)
-                .setMaxOpenFiles(Descriptors.most() >= AMPLE_DESCRIPTORS ? MAX_OPEN_FILES : FEW_OPEN_FILES)
+                .setMaxOpenFiles(Descriptors.ofTable(Descriptors.most()))
                 // An fsync of the log must not queue behind a whole file.
                 .setBytesPerSync(1 << 20)
                 // Preallocation would take room that nobody has reserved.

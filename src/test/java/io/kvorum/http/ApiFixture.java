@@ -125,7 +125,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 return storage.apply(message);
             });
         }
-        load = new ServerLoad(config.limits(), 1, () -> BODY_BYTES, meters);
+        load = new ServerLoad(config.limits(), false, 1, () -> BODY_BYTES, meters);
         admission = load.admission();
         access = new AccessControl(config, new SystemClock(), meters);
         access.watch(files, vertx);

@@ -37,7 +37,7 @@ public final class TlsServer {
 
     public TlsServer(Vertx vertx, TlsFiles files, String... settings) {
         loop = vertx.getOrCreateContext();
-        ServerLoad load = new ServerLoad(Configs.of(settings).limits(), 1, () -> 0, meters);
+        ServerLoad load = new ServerLoad(Configs.of(settings).limits(), false, 1, () -> 0, meters);
         Connections connections = new Connections(load, FOR_EVER, FOR_EVER, scheduler);
         TlsPort port = new TlsPort(
                 files.certificates, load, loop, scheduler, meters, (from, why) -> refusals.add(from + " " + why));

@@ -29,10 +29,14 @@ public record ConnectionLimits(int open, int reserved, String shortage, boolean 
      *
      * @param configured {@code limits.connections}
      * @param descriptors that the process may have open, files included
+     * @param hasTable whether the node keeps its records on disk
      */
-    public static ConnectionLimits within(int configured, long descriptors) {
+    public static ConnectionLimits within(int configured, long descriptors, boolean hasTable) {
         int reserved = (int) Math.min(RESERVED, descriptors / PART);
-        long left = descriptors - reserved - Math.min(OWN, descriptors / PART);
+        long left = descriptors
+                - reserved
+                - Math.min(OWN, descriptors / PART)
+                - (hasTable ? Descriptors.ofTable(descriptors) : 0);
         if (configured <= left) {
             return new ConnectionLimits(configured, reserved, null, false);
         }
@@ -42,7 +46,7 @@ public record ConnectionLimits(int open, int reserved, String shortage, boolean 
                 "limits.connections is " + configured + ", but the system lets this process have only " + descriptors
                         + " files and sockets open: the node takes " + left
                         + " connections. Allow the process at least "
-                        + (configured + RESERVED + OWN)
+                        + (configured + RESERVED + OWN + (hasTable ? Descriptors.ofTable(Long.MAX_VALUE) : 0))
                         + " (ulimit -n, LimitNOFILE of systemd, --ulimit nofile of Docker), or lower limits.connections.",
                 left < configured / SERIOUS_PART);
     }

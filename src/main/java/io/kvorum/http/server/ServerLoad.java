@@ -29,12 +29,14 @@ public final class ServerLoad {
     /**
      * Nothing is open yet. The log tells when the system allows fewer connections than the configuration.
      *
+     * @param hasTable whether the node keeps its records on disk, which takes descriptors
      * @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present
      * @param meters show the counts
      */
-    public ServerLoad(LimitsConfig config, int servers, LongSupplier bodyBytes, MeterRegistry meters) {
+    public ServerLoad(
+            LimitsConfig config, boolean hasTable, int servers, LongSupplier bodyBytes, MeterRegistry meters) {
         this.servers = servers;
-        this.limits = ConnectionLimits.within(config.connections(), Descriptors.most());
+        this.limits = ConnectionLimits.within(config.connections(), Descriptors.most(), hasTable);
         this.admission = new Admission(config.inFlightRequests(), bodyBytes);
         this.followers = new FollowerLimit(config.followers());
         this.connectedFollowers = followers.part(

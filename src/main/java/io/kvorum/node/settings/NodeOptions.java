@@ -156,7 +156,7 @@ public final class NodeOptions {
                 config.storage().engine());
     }
 
-    private static boolean isOnDisk(KvorumConfig config) {
+    public static boolean isOnDisk(KvorumConfig config) {
         return config.storage().engine() == EngineType.DISK;
     }
 
