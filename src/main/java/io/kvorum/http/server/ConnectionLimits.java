@@ -1,5 +1,7 @@
 package io.kvorum.http.server;
 
+import io.kvorum.runtime.Descriptors;
+
 /**
  * How many connections the server takes: as many as configured, unless the process may not open so many sockets. A node that runs
  * out of descriptors can open no file for its log either.
