@@ -7,6 +7,7 @@ import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactionPriority;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
@@ -28,7 +29,7 @@ final class RocksOptions implements AutoCloseable {
     private static final int FILES_PER_VOLUME = 256;
 
     private static final int FILES_PER_COMPACTION = 8;
-    private static final int FILES_OF_FIRST_LEVEL = 4;
+    private static final int FLUSHES_OF_FIRST_LEVEL = 4;
     private static final long MIN_FILE_BYTES = 1L << 20;
 
     private static final long MAX_FILE_BYTES = 64L << 20;
@@ -80,8 +81,12 @@ final class RocksOptions implements AutoCloseable {
                 .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
                 // A file with two kinds of row would overlap all records before its own, and have them rewritten.
                 .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
-                .setTargetFileSizeBase(fileBytes)
-                .setMaxBytesForLevelBase(FILES_OF_FIRST_LEVEL * fileBytes)
+                .setTargetFileSizeBase(Math.min(fileBytes, 2 * bufferBytes))
+                // Every few flushes rewrite the whole first level, so it is no larger than they are.
+                .setMaxBytesForLevelBase(FLUSHES_OF_FIRST_LEVEL * bufferBytes)
+                // By default, records that come in order would always move down first, and leave the index rows up
+                // there.
+                .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 .setMaxCompactionBytes(compactionBytes)
                 .setMaxOpenFiles(Descriptors.ofTable(Descriptors.most()))
                 // An fsync of the log must not queue behind a whole file.
