@@ -18,11 +18,14 @@ final class TablePrefetcher implements Prefetcher {
 
     private static final int KEYS_PER_READ_AHEAD = 32;
     private static final int MAX_RETURNED_BYTES = 256 << 10;
+    /** A miss of the table's cache adds an eighth to a cold read. After so many in a row, only one key in so many tries it. */
+    private static final int KEYS_PER_TRY = 8;
 
     private final Table table;
     private final RecordCache cache;
     private final TableDigests digests;
     private final Background readers;
+    private long missesInARow;
 
     TablePrefetcher(Table table, RecordCache cache, TableDigests digests, Background readers) {
         this.cache = cache;
@@ -35,7 +38,7 @@ final class TablePrefetcher implements Prefetcher {
         readers.run(reads, ignored -> then.run(), failure -> then.run());
     }
 
-    /** Cached keys never queue for the readers, which may all be waiting for the disk. */
+    /** Recently used keys never queue for the readers, which may all be waiting for the disk. */
     @Override
     public void keys(Collection<String> keys, Runnable then) {
         List<String> cold = new ArrayList<>();
@@ -60,11 +63,15 @@ final class TablePrefetcher implements Prefetcher {
     }
 
     private boolean takeIfCached(String key) {
+        if (++missesInARow > KEYS_PER_TRY && missesInARow % KEYS_PER_TRY != 0) {
+            return false;
+        }
         try {
             byte[] line = table.getIfCached(Rows.record(key));
             if (line == Table.NOT_CACHED) {
                 return false;
             }
+            missesInARow = 0;
             cache.put(key, line);
             return true;
         } catch (IOException leftToTheStore) {
