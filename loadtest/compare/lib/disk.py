@@ -8,6 +8,7 @@ import re
 import statistics
 import subprocess
 import time
+import types
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -19,6 +20,7 @@ from growth import restart
 from machine import Failure, Server, ended, free_port, run_client, start_client
 from memory import PATIENCE_SECONDS, SEEDS, STEP_SECONDS, Cgroup, limited, peak_mib
 from report import progress, table
+from settling import settle
 from subjects import Kvorum1, java
 
 ROCKS_READS = Path(__file__).resolve().parents[1] / "disk" / "RocksReads.java"
@@ -100,9 +102,10 @@ def whole(result: dict[str, Any]) -> dict[str, Any]:
 
 
 def cold_reads(subject: Any, keys: int, options: Any) -> float:
-    rounds = [options.settle, *[options.seconds] * options.rounds]
+    settle(subject, ("GET",), types.SimpleNamespace(**{**vars(options), "keys": keys}))
+    rounds = [options.seconds] * options.rounds
     results = [whole(timed(subject, Load("GET", CALLS, keys, VALUE_BYTES), seconds, next(SEEDS))) for seconds in rounds]
-    return float(statistics.median(result["good_per_second"] for result in results[1:]))
+    return float(statistics.median(result["good_per_second"] for result in results))
 
 
 def cached_p99(node: Confined, keys: int, cold_rate: float, options: Any) -> float:
@@ -180,7 +183,7 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
     starts = [(ready_after_kill(node, keys), ready_after_kill(tenth, keys // 10)) for _ in range(options.rounds)]
     note("seconds until ready after kill -9", statistics.median(seconds for seconds, _ in starts))
     note("the same with a tenth of the data", statistics.median(seconds for _, seconds in starts))
-    command_line(node, "count", "--prefix", PART)
+    command_line(node, "count", PART)
     note_peak("a list")
     command_line(node, "backup", context.stage.root / "part.backup", "--prefix", PART)
     note_peak("a backup")
