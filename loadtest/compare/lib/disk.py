@@ -73,7 +73,8 @@ def put_random(node: Confined, keys: int, count: int, stride: int = 1) -> None:
 def send(node: Confined, writes: list[bytes]) -> None:
     """A node whose compaction is behind refuses writes, which are sent again."""
     for _ in range(PATIENCE_SECONDS):
-        request = urllib.request.Request(f"{node.url}/kv?timeoutMs=30000", b"[%b]" % b",".join(writes), {"Content-Type": "application/json"})
+        body = b"[%b]" % b",".join(writes)
+        request = urllib.request.Request(f"{node.url}/kv?timeoutMs=30000", body, {"Content-Type": "application/json"})
         with urllib.request.urlopen(request, timeout=PATIENCE_SECONDS) as response:
             refused = [(write, answer) for write, answer in zip(writes, json.load(response), strict=True) if answer["status"] != 200]
         if not refused:
@@ -153,7 +154,7 @@ def feed_new_member(node: Confined, keys: int) -> None:
     command = [*java(node.options), "-Xmx512m", "-jar", node.options.jar, "server", "--id", "node2", "--addr", address]
     command += ["--data-dir", directory, "--join", node.url.removeprefix("http://"), "--set", "storage.engine=disk"]
     joiner = node.stage.start(Server("joiner", command, directory))
-    node.await_answer(joiner, lambda: json.loads(node.ask(f"http://{address}/health"))["keys"] >= keys)
+    node.await_answer(joiner, lambda: (json.loads(node.ask(f"http://{address}/health"))["keys"] or 0) >= keys)
     joiner.kill()
 
 
@@ -189,7 +190,7 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
     note_peak("a backup")
     feed_new_member(node, min(keys // 10, 500_000))
     note_peak("a transfer")
-    table(f"One node in {options.memory_mib} MiB with {keys:,} values of 1 KiB", ["figure", "value"], [list(row) for row in figures.items()])
+    table(f"One node in {options.memory_mib} MiB with {keys:,} values of 1 KiB", ["figure", "value"], [*map(list, figures.items())])
 
 
 def run(context: Any) -> None:

@@ -7,10 +7,13 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from machine import Failure
+from memory import Cgroup, limited, peak_mib
 from report import progress, table
 from subjects import Kvorum, get, metric, post
 
 ENGINES = ("memory", "disk")
+# The disk node sizes itself by its cgroup instead.
+HEAP_OF_MEMORY = "-Xmx2g"
 MISSED = 1000
 BATCH = 2000
 CONNECTIONS = 4
@@ -23,12 +26,16 @@ class Pair(Kvorum):
 
     name = "kvorum-mixed"
     nodes = len(ENGINES)
+    cgroup: Cgroup
 
     def command(self, index: int) -> list[Any]:
         command: list[Any] = super().command(index)
         # The fill is not measured, and the nodes stop cleanly.
         command[command.index("wal.fsync=always")] = "wal.fsync=interval"
-        return [*command, "--set", "limits.hintRecords=0", "--set", f"storage.engine={ENGINES[index]}"]
+        command += ["--set", "limits.hintRecords=0", "--set", f"storage.engine={ENGINES[index]}"]
+        if ENGINES[index] == "memory":
+            return command
+        return self.cgroup.around([part for part in command if part != HEAP_OF_MEMORY])
 
     def total(self, name: str) -> float:
         return float(sum(metric(get(f"{self.url_of(i)}/metrics", 30), name) for i in range(self.nodes)))
@@ -39,7 +46,7 @@ class Pair(Kvorum):
 
 def run(context: Any) -> None:
     keys = context.options.keys
-    with context.started(Pair, java_opts=["-Xmx2g"]) as pair:
+    with limited(context.options.memory_mib) as cgroup, context.started(Pair, java_opts=[HEAP_OF_MEMORY], cgroup=cgroup) as pair:
         progress(f"filling with {keys:,} keys")
         batches = [range(first, min(keys, first + BATCH)) for first in range(0, keys, BATCH)]
         with ThreadPoolExecutor(CONNECTIONS) as pool:
@@ -51,7 +58,7 @@ def run(context: Any) -> None:
     context.save(results)
     table(
         f"{len(missed):,} missed writes among {keys:,} keys; a node first compares 10 s after its start",
-        ["missed by", "compared by both", "per missed write", "seconds from ready", "processor seconds"],
+        ["missed by", "compared by both", "per missed write", "seconds from ready", "processor seconds", "disk node's peak MiB"],
         [[engine, *result.values()] for engine, result in results.items()],
     )
 
@@ -73,7 +80,8 @@ def miss_and_repair(pair: Pair, index: int, missed: range) -> dict[str, float]:
     stale = sum(json.dumps(value) not in get(f"{pair.url_of(index)}/internal/fetch/k{number}") for number in missed)
     if stale or records < len(missed):
         raise Failure(f"anti-entropy compared {records:.0f} records, and {stale} of {len(missed)} writes are still missing")
-    return {"compared": int(records), "per_missed_write": records / len(missed), "seconds": seconds, "cpu_seconds": used}
+    peak = peak_mib(pair.servers[ENGINES.index("disk")].pid)
+    return {"compared": int(records), "per_missed_write": records / len(missed), "seconds": seconds, "cpu_seconds": used, "peak_mib": peak}
 
 
 def put(url: str, numbers: range, value: str, acks: int) -> None:
