@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class FullDiskIT {
 
-    private static final int VOLUME_MIB = 96;
+    /** It is the temporary directory too, so RocksDB's library takes 17 of them. */
+    private static final int VOLUME_MIB = 114;
+
     private static final int VALUES_PER_MIB = 8;
     private static final int DISK_FULL = 507;
 
