@@ -154,6 +154,8 @@ def feed_new_member(node: Confined, keys: int) -> None:
     command = [*java(node.options), "-Xmx512m", "-jar", node.options.jar, "server", "--id", "node2", "--addr", address]
     command += ["--data-dir", directory, "--join", node.url.removeprefix("http://"), "--set", "storage.engine=disk"]
     joiner = node.stage.start(Server("joiner", command, directory))
+    node.await_answer(joiner, lambda: node.ask(f"http://{address}/health/ready"))
+    command_line(node, "cluster", "set", "--n", 2)
     node.await_answer(joiner, lambda: (json.loads(node.ask(f"http://{address}/health"))["keys"] or 0) >= keys)
     joiner.kill()
 
