@@ -1,5 +1,6 @@
 package io.kvorum.sim;
 
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.History;
 import io.kvorum.check.Seen;
 import io.kvorum.check.Violation;
@@ -335,6 +336,9 @@ final class Simulation {
         long started = cluster.time().nowNanos();
         cluster.log(() -> "all faults are over");
         boolean healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
+        if (!healed && confirmIfMoveLacksVoters()) {
+            healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
+        }
         if (!healed) {
             throw unless(new Violation(
                     Promise.SERVES_AGAIN,
@@ -351,6 +355,26 @@ final class Simulation {
             throw unless(new Violation(Promise.SERVES_AGAIN, "Records wait for members that are up: " + state()));
         }
         awaitLevel();
+    }
+
+    /** Only a majority can call a move off. If half of the members have lost their data during one, the manual has the operator confirm. */
+    private boolean confirmIfMoveLacksVoters() {
+        List<SimProcess> members = cluster.nodes().stream()
+                .filter(node -> node.isUp() && node.process().topology().isMember(node.id()))
+                .map(SimNode::process)
+                .toList();
+        List<SimProcess> lost = members.stream()
+                .filter(member ->
+                        member.isReceiving() && member.topology().layout().isMoving())
+                .toList();
+        if (lost.isEmpty()
+                || 2 * lost.size() < members.size()
+                || !cluster.lostVotes().mayNeedConfirmation()) {
+            return false;
+        }
+        cluster.coverage().count("confirmed to end a move");
+        lost.get(0).request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
+        return true;
     }
 
     /**

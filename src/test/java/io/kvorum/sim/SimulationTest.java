@@ -195,6 +195,13 @@ class SimulationTest {
         Simulation.run(1, Tuning.draw(1), null).coverage().requireAll("read stalled", "store stalled");
     }
 
+    @Test
+    @Tag("long")
+    void a_confirmation_ends_a_move_during_which_two_of_three_members_lost_their_data() {
+        long seed = 73_429_823_949L;
+        Simulation.run(seed, Tuning.draw(seed), null).coverage().requireAll("confirmed to end a move");
+    }
+
     static LongStream repeatedSeeds() {
         return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
     }
