@@ -201,8 +201,12 @@ final class Simulation {
         simulation.cluster.log(plan::toString);
         simulation.watching = new WatchLoad(simulation.cluster, plan, new Random(seed * Upgrade.SPREAD + 5));
         simulation.comeUp(tuning.withAmpleMemory());
+        simulation.cluster.lostVotes().watch();
         simulation.work();
         simulation.heal();
+        if (plan.keepsReservedKeys()) {
+            simulation.confirmIfVotesAreLost();
+        }
         simulation.watching.judgeEnd(simulation.anyMember());
         return simulation.report();
     }
@@ -357,13 +361,26 @@ final class Simulation {
         awaitLevel();
     }
 
+    private List<SimNode> runningMembers() {
+        return cluster.nodes().stream()
+                .filter(node -> node.isUp() && node.process().topology().isMember(node.id()))
+                .toList();
+    }
+
+    /** A disk that is lost before all founders vote can leave a reserved key unreadable until the operator confirms the members. */
+    private void confirmIfVotesAreLost() {
+        if (cluster.lostVotes().mayNeedConfirmation()
+                && !runningMembers().stream().allMatch(SimNode::votes)) {
+            cluster.coverage().count("confirmed");
+            anyMember().process().request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
+        }
+    }
+
     /** Only a majority can call a move off. If half of the members have lost their data during one, the manual has the operator confirm. */
     private boolean confirmIfMoveLacksVoters() {
-        List<SimProcess> members = cluster.nodes().stream()
-                .filter(node -> node.isUp() && node.process().topology().isMember(node.id()))
-                .map(SimNode::process)
-                .toList();
+        List<SimNode> members = runningMembers();
         List<SimProcess> lost = members.stream()
+                .map(SimNode::process)
                 .filter(member ->
                         member.isReceiving() && member.topology().layout().isMoving())
                 .toList();

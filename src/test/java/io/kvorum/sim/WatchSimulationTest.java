@@ -27,4 +27,11 @@ class WatchSimulationTest {
         assertThat(Simulation.runWatching(6, Tuning.draw(6), null).traceHash())
                 .isEqualTo(Simulation.runWatching(6, Tuning.draw(6), null).traceHash());
     }
+
+    @Test
+    @Tag("long")
+    void a_confirmation_frees_a_lock_that_lost_a_replica_before_all_founders_voted() {
+        long seed = 199_412_619_887L;
+        Simulation.runWatching(seed, Tuning.draw(seed), null).coverage().requireAll("confirmed");
+    }
 }

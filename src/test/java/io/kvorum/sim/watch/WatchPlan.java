@@ -82,7 +82,7 @@ public record WatchPlan(
     }
 
     /** Whether conditional writes are possible, and no key loses the majority of its replicas: nobody could read it then. */
-    boolean keepsReservedKeys() {
+    public boolean keepsReservedKeys() {
         boolean losesDisk = faults.stream().anyMatch(fault -> fault.kind() == Kind.EMPTY_DISK);
         return settings.policy() == ConflictPolicy.LWW
                 && !losesWrites
