@@ -84,8 +84,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTargetFileSizeBase(Math.min(fileBytes, 2 * bufferBytes))
                 // Every few flushes rewrite the whole first level, so it is no larger than they are.
                 .setMaxBytesForLevelBase(FLUSHES_OF_FIRST_LEVEL * bufferBytes)
-                // By default, records that come in order would always move down first, and leave the index rows up
-                // there.
+                // The default moves ascending records down first, and leaves the index rows in the first level.
                 .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 .setMaxCompactionBytes(compactionBytes)
                 .setMaxOpenFiles(Descriptors.ofTable(Descriptors.most()))

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Looks after the table of a store on disk: refuses writes that it could not take, offers it again what it had no room for, compacts
- * it when the records have shrunk, and has all its rows verified at least once a week, since a start does not read them.
+ * Looks after the table of a store on disk. It refuses writes that the table could not take, and retries rows that found no room.
+ * It compacts the table when the records have shrunk. A start reads no rows, so it also has all of them verified once a week.
  * Used on the store's thread.
  */
 final class TableGuard {
