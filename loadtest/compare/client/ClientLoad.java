@@ -47,7 +47,6 @@ final class ClientLoad {
 
     String run() throws InterruptedException {
         long beganNanos = System.nanoTime();
-        long cpuBefore = cpuNanos();
         for (int turn = 0; turn < calls; turn++) {
             call(turn);
         }
@@ -55,10 +54,9 @@ final class ClientLoad {
         return String.format(
                 Locale.ROOT,
                 """
-                {"microseconds":%d,"cpuMicroseconds":%d,"requests":%d,"failed":%d,"lastFailure":%s,\
+                {"microseconds":%d,"requests":%d,"failed":%d,"lastFailure":%s,\
                 "p50":%d,"p99":%d,"p999":%d,"max":%d}""",
                 (System.nanoTime() - beganNanos) / 1000,
-                (cpuNanos() - cpuBefore) / 1000,
                 micros.getTotalCount(),
                 failed.sum(),
                 Loads.json(lastFailure),
@@ -101,9 +99,5 @@ final class ClientLoad {
                 + (op == Store.Op.CAS_TTL
                         ? (int) (turn % keys)
                         : ThreadLocalRandom.current().nextInt(keys));
-    }
-
-    private static long cpuNanos() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 }

@@ -18,8 +18,8 @@ const patience = 10 * time.Second
 // What all clients do together.
 type load struct {
 	space
-	clients, keys, puts, page, rate int
-	seed                            uint64
+	clients, keys, puts, rate int
+	seed                      uint64
 	// Keys created so far; nil unless the clients create keys.
 	created *atomic.Int64
 	// Whether all clients count in one key.
@@ -89,8 +89,6 @@ func (l load) ask(ctx context.Context, client int, store member, random *rand.Ra
 			err = store.add(ctx, key, l.lease.Load())
 		case l.add:
 			err = store.add(ctx, l.key(0), l.lease.Load())
-		case l.page > 0:
-			err = store.list(ctx, key, l.page)
 		case put:
 			err = store.put(ctx, key, l.value)
 		default:

@@ -1,9 +1,9 @@
 // Load for etcd over gRPC, as wrk is for HTTP: so many clients, each of which has one request under way.
 //
-//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-rate N | -page N | -create | -add | -count | -cas] [-ttl N]
+//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-rate N | -create | -add | -count | -cas] [-ttl N]
 //	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -from N -to N
 //
-// The first asks for random keys, or for pages of so many keys from random ones on, and prints the line of JSON that wrk/requests.lua
+// The first asks for random keys, and prints the line of JSON that wrk/requests.lua
 // prints. The second puts every key once, tells of every thousandth answer, and says "filled" when all are answered, as wrk/fill.lua does.
 package main
 
@@ -30,7 +30,6 @@ func main() {
 	bytes := flag.Int("bytes", 100, "of each value")
 	keys := flag.Int("keys", 1, "how many there are")
 	puts := flag.Int("puts", 0, "percentage of PUTs among the requests")
-	page := flag.Int("page", 0, "keys of a page, for lists instead of single keys")
 	create := flag.Bool("create", false, "transactions that each put a new key if it is absent")
 	add := flag.Bool("add", false, "loops of transactions that each add one to the same key")
 	count := flag.Bool("count", false, "the same for random keys")
@@ -55,7 +54,7 @@ func main() {
 		fmt.Printf("filled %d refused %d\n", *to-*from+1, refused)
 		return
 	}
-	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, page: *page, seed: *seed, rate: *rate, add: *add, count: *count}
+	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, rate: *rate, add: *add, count: *count}
 	asked.lease = new(atomic.Int64)
 	if *ttl > 0 {
 		members[0].shareLeases(*ttl, asked.lease)

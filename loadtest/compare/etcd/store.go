@@ -130,15 +130,6 @@ func (m member) get(ctx context.Context, key []byte) error {
 	return err
 }
 
-// Names only, from this key on, in order; also linearizable.
-func (m member) list(ctx context.Context, from []byte, most int) error {
-	answer, err := m.kv.Range(ctx, &etcdserverpb.RangeRequest{Key: from, RangeEnd: []byte{0}, Limit: int64(most), KeysOnly: true})
-	if err == nil && len(answer.Kvs) == 0 {
-		return errMissing
-	}
-	return err
-}
-
 // Puts every key once and returns how many were refused.
 func fill(members []member, stored space, clients, from, to int) int64 {
 	var given, answered, refused atomic.Int64

@@ -40,7 +40,7 @@ ETCD_CONNECTIONS = 2
 @dataclasses.dataclass(frozen=True)
 class Load:
     """What clients do: GETs, PUTs or nine to one, pages of a list, PUTs of values that expire or batches of PUTs, on random keys, each connection as fast as it is answered, or together
-    so many a second. Patient ones wait as long as they are told when they are refused."""
+    so many a second."""
 
     op: str
     connections: int
@@ -48,7 +48,6 @@ class Load:
     value_bytes: int
     prefix: str = "key-"
     rate: int | None = None
-    patient: bool = False
 
 
 def wrk_command(subject, load, seconds, seed):
@@ -58,7 +57,7 @@ def wrk_command(subject, load, seconds, seed):
     command += WRK_ARGUMENTS.get(load.op, [])
     if load.rate is not None:
         command.append(f"rate={load.rate}")
-    return [*command, "patient=1"] if load.patient else command
+    return command
 
 
 def wrk_result(output, load):
@@ -95,8 +94,6 @@ def etcd_load(subject, load, seconds, seed):
     command = etcd_command(subject, load.connections, load.value_bytes, load.prefix)
     command += ["-keys", load.keys, "-puts", PUTS[load.op], "-seed", seed, "-seconds", seconds]
     command += [*ETCD_FLAGS.get(load.op, []), "-ttl", TTL_OPS.get(load.op, 0)]
-    if load.op == "LIST":
-        command += ["-page", PAGE_KEYS]
     if load.rate is not None:
         command += ["-rate", load.rate]
     return wrk_result(run_client(command, seconds + 60), load)
@@ -132,7 +129,6 @@ def java_load(subject: Any, load: Load, seconds: int) -> dict[str, Any]:
         "requests_per_second": raw["requests"] / took,
         "good_per_second": (raw["requests"] - raw["failed"]) / took,
         "requests": raw["requests"],
-        "client_cpu_us": raw["cpuMicroseconds"] / raw["requests"],
         **{f"{name}_ms": raw[name] / 1000 for name in ("p50", "p99", "p999", "max")},
         "failed": raw["failed"],
         "failures": {"last": raw["lastFailure"]} if raw["failed"] else {},
@@ -155,10 +151,7 @@ def timed(subject, load, seconds, seed):
 def redis_benchmark(subject, load, requests):
     command = ["redis-benchmark", "-h", "127.0.0.1", "-p", subject.port, "-c", load.connections, "-n", requests]
     command += ["-r", load.keys, "-d", load.value_bytes, "--precision", 3]
-    if load.op == "EXPIRE":
-        command += ["SET", "key:__rand_int__", "x" * load.value_bytes, "EX", TTL_SECONDS]
-    else:
-        command += ["-t", {"PUT": "set", "GET": "get"}[load.op]]
+    command += ["-t", {"PUT": "set", "GET": "get"}[load.op]]
     return redis_result(run_client(command, 3600).replace("\r", "\n"))
 
 

@@ -1,31 +1,20 @@
-"""One Kvorum node with few and with millions of keys: speed, heap a key, restart, and writes during a snapshot."""
+"""One Kvorum node with few and with millions of keys: speed, heap a key, and restart."""
 
-import math
 import os
 import re
-import statistics
 import subprocess
-import threading
 import time
-from pathlib import Path
 
 from fill import fill
 from generators import Load
 from machine import Failure
-from measure import measure_once, median, spread, warm
+from measure import median, spread, warm
 from report import progress, table
-from subjects import Kvorum1, Redis, metric
+from subjects import Kvorum1, Redis
 from turns import in_turns
 from turns import show as show_turns
 
 CONNECTIONS = 64
-# A snapshot comes only when the log has grown as long as the store; who waits in vain must end as well.
-MOST_SLICES = 120
-# Bounds of the node's own histogram.
-STALLS_MILLIS = (10, 20, 50)
-POLL_SECONDS = 0.02
-# The log that a snapshot replaces is deleted after it, which takes the disk's time as well.
-AFTERMATH_SECONDS = 2
 
 
 class FewKeys(Kvorum1):
@@ -35,41 +24,10 @@ class FewKeys(Kvorum1):
     prefix = "few-"
 
 
-class SnapshotWatch:
-    """How much of the time went into a snapshot and what follows it: while one is written, it lies beside the last one."""
-
-    def __init__(self, directory):
-        self.beside = Path(directory) / "node1" / "snapshot.json.tmp"
-        self.last = -math.inf
-        self.seen = []
-        self.stopped = threading.Event()
-        self.thread = threading.Thread(target=self._run, daemon=True)
-
-    def __enter__(self):
-        self.thread.start()
-        return self
-
-    def __exit__(self, *_):
-        self.stopped.set()
-        self.thread.join()
-
-    def _run(self):
-        while not self.stopped.wait(POLL_SECONDS):
-            now = time.monotonic()
-            if self.beside.exists():
-                self.last = now
-            self.seen.append(now - self.last < AFTERMATH_SECONDS)
-
-    def share(self):
-        """Since it was asked last."""
-        seen, self.seen = self.seen, []
-        return sum(seen) / len(seen) if seen else 0.0
-
-
 def run(context):
     options = context.options
     few, restarted, many = options.growth_keys
-    result = {"heap": [], "speed": [], "restarts": [], "snapshot": []}
+    result = {"heap": [], "speed": [], "restarts": []}
     half = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2**21
     with context.started(Kvorum1, java_opts=[f"-Xmx{half}m"]) as subject:
         empty = live_heap_bytes(subject.servers[0])
@@ -80,9 +38,7 @@ def run(context):
         result["heap"].append({"keys": many, "filled_per_second": filled, **heap(subject, many, empty)})
         result["speed"] += speeds(context, subject, few, many)
         context.save(result)
-        subject.settings = [f"snapshot.intervalSeconds={2 * options.seconds}"]
         result["restarts"].append(restart(subject, kill=False))
-        result["snapshot"] = snapshots(subject, options, many)
     context.save(result)
     show(result)
 
@@ -165,38 +121,6 @@ def restart(subject, kill):
     }
 
 
-def snapshots(subject, options, keys):
-    """Slices of one run until a snapshot has come and gone."""
-    load = Load("PUT", CONNECTIONS, keys, options.value_bytes)
-    progress(f"{subject.name}: {options.settle} s of PUT, for the JVM is new, then the measurement")
-    warm(subject, load, options.settle)
-    slices, minutes = [], options.seconds / 60
-    with SnapshotWatch(subject.servers[0].directory) as watch:
-        while len(slices) < MOST_SLICES and not has_gone(slices):
-            progress(f"{subject.name}: PUT until a snapshot has come and gone, {len(slices) + 1}")
-            watch.share()
-            before = loop_delays(subject)
-            cell = measure_once(subject, load, options, warmup=False)
-            share, after = watch.share(), loop_delays(subject)
-            late = {f"loop_over_{millis}_ms": (after[millis] - before[millis]) / minutes for millis in STALLS_MILLIS}
-            slices.append({"share_of_time": share, **late, **cell})
-    return slices
-
-
-def has_gone(slices):
-    return bool(slices) and slices[-1]["share_of_time"] == 0 and any(each["share_of_time"] > 0 for each in slices)
-
-
-def loop_delays(subject):
-    """How often, since its start, the node's event loop came later than so many milliseconds to what was due."""
-    text, name = subject.metrics(), "kvorum_loop_delay_seconds"
-    count = metric(text, f"{name}_count")
-    in_time = {millis: metric(text, f"{name}_bucket", le=f"{millis / 1000:g}") for millis in STALLS_MILLIS}
-    if not all(in_time.values()):
-        raise Failure(f"{subject.name} does not count how late its event loop comes: {in_time}")
-    return {millis: count - in_time[millis] for millis in STALLS_MILLIS}
-
-
 def show(result):
     show_turns(result["speed"])
     names = ("keys", "filled_per_second", "heap_per_key", "rss_mib")
@@ -210,23 +134,3 @@ def show(result):
         ["store", "ended by", "keys", "times", "to stop, s", "to be ready, s", "lowest", "highest"],
         [[*end, len(rows), median(rows, "stop_s"), *spread(rows, "ready_s")] for end, rows in ends.items()],
     )
-    headers = ["snapshot", "slices", "time in one", "PUT/s", "p50 ms", "p99 ms", "lowest", "highest", "stolen %"]
-    headers += [*(f"loop > {millis} ms a minute" for millis in STALLS_MILLIS), "failed"]
-    kinds = {"none": [], "being written": []}
-    for each in result["snapshot"]:
-        kinds["being written" if each["share_of_time"] > 0 else "none"].append(each)
-    rows = [snapshot_row(kind, slices) for kind, slices in kinds.items() if slices]
-    table("PUT while a snapshot is written: medians of the slices, and the range of p99", headers, rows)
-
-
-def snapshot_row(kind, slices):
-    names = ("share_of_time", "requests_per_second", "p50_ms")
-    return [
-        kind,
-        len(slices),
-        *(median(slices, name) for name in names),
-        *spread(slices, "p99_ms"),
-        median(slices, "stolen_percent"),
-        *(statistics.mean(each[f"loop_over_{millis}_ms"] for each in slices) for millis in STALLS_MILLIS),
-        sum(each["failed"] for each in slices),
-    ]

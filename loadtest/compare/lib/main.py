@@ -12,26 +12,20 @@ import types
 from pathlib import Path
 
 import builds
-import client
-import conditional
 import cores
 import disk
 import engines
-import features
 import growth
 import heap
 import idempotency
 import lists
 import memory
-import overload
 import own_clients
 import rate
 import repair
 import security
 import sessions
 import sizes
-import slow_replica
-import soak
 import spring
 import stall
 import startup
@@ -48,19 +42,13 @@ MODES = {
     "compare": throughput,
     "sizes": sizes,
     "rate": rate,
-    "overload": overload,
-    "slow-replica": slow_replica,
     "stall": stall,
     "growth": growth,
-    "soak": soak,
     "turns": turns,
-    "client": client,
     "own-clients": own_clients,
     "vertx-client": vertx_client,
     "startup": startup,
     "cores": cores,
-    "features": features,
-    "conditional": conditional,
     "watch": watch,
     "lists": lists,
     "repair": repair,
@@ -81,7 +69,6 @@ QUICK = {
     "warmup": 1,
     "rounds": 1,
     "growth_keys": [20_000, 100_000, 300_000],
-    "soak_seconds": 10,
     "minutes": 1,
     "data_mib": 50,
 }
@@ -93,10 +80,6 @@ def names(text, known=SUBJECTS):
     if unknown:
         raise argparse.ArgumentTypeError(f"unknown: {', '.join(unknown)}; there are {', '.join(known)}")
     return found
-
-
-def parts(text):
-    return names(text, security.PARTS)
 
 
 def ops(text: str) -> list[str]:
@@ -155,20 +138,17 @@ def parser():
     add("--starts", type=positive, metavar="N", help="of turns, builds, startup and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
-    add("--overload-connections", type=positives, metavar="N,N", help="(default: 256,512,1024,2048,4096)")
     add(
         "--growth-keys",
         type=three_sizes,
         metavar="N,N,N",
         help="few, restarted with, many (default: 100000,1000000,5000000)",
     )
-    add("--soak-seconds", type=positive, metavar="N", help="of soak, in slices of some five (default: 60)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, engines and repair (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients")
-    add("--parts", type=parts, metavar="A,B", help=f"of security (default: {','.join(security.PARTS)})")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
@@ -194,15 +174,12 @@ DEFAULTS = {
     "starts": 1,
     "keys": 100_000,
     "value_bytes": 100,
-    "overload_connections": [256, 512, 1024, 2048, 4096],
     "growth_keys": [100_000, 1_000_000, 5_000_000],
-    "soak_seconds": 60,
     "minutes": 12,
     "memory_mib": 1024,
     "data_mib": 10_240,
     "loops": [1, 3],
     "baseline": None,
-    "parts": list(security.PARTS),
     "ops": list(own_clients.OPS),
     "java_opts": None,
     "out": ROOT / "target" / "compare",
@@ -244,8 +221,8 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    asked = chosen and options.mode in ("compare", "rate", "turns", "features", "stall", "own-clients")
-    etcd = ["etcd"] if asked or options.mode in ("conditional", "watch", "all") else []
+    asked = chosen and options.mode in ("compare", "rate", "turns", "stall", "own-clients")
+    etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
     shop = ["spring"] if options.mode in ("spring", "all") else []
     return etcd + shop + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "all") else [])
 

@@ -16,8 +16,7 @@ from generators import Load, timed
 from growth import restart
 from machine import Failure
 from report import progress, table
-from soak import snapshots_of
-from subjects import Kvorum1, get, post
+from subjects import Kvorum1, get, metric, post
 
 CGROUPS = Path("/sys/fs/cgroup")
 BATCH_KEYS = 1000
@@ -84,6 +83,10 @@ class Limited(Kvorum1):
 
     def ask(self, url: str, seconds: int = 5) -> str:
         return str(get(url, max(seconds, PATIENCE_SECONDS)))
+
+
+def snapshots_of(subject: Limited) -> int:
+    return int(metric(subject.metrics(), "kvorum_snapshots_total", result="done"))
 
 
 class Trial:

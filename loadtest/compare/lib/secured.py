@@ -1,6 +1,5 @@
-"""Kvorum with TLS, tokens or the secret of a cluster, set up as an operator does it."""
+"""Kvorum with TLS and tokens, set up as an operator does it."""
 
-import secrets
 import ssl
 import urllib.error
 import urllib.request
@@ -15,7 +14,7 @@ MAKE_CERTIFICATES = Path(__file__).resolve().parents[3] / "deploy" / "make-certi
 
 
 def secured(kind: Any, way: str) -> Any:
-    """A subject with the nodes of this kind, and with those of tls, tokens and secret that the way names: "tls+tokens"."""
+    """A subject with the nodes of this kind, and with those of tls and tokens that the way names: "tls+tokens"."""
     given = {"name": f"{kind.name} {way}", "prefix": f"{way}-", "nodes": kind.nodes, "guards": way.split("+")}
     return type(kind.__name__, (Secured,), {**given, "settings": builds.SETTINGS})
 
@@ -31,8 +30,6 @@ class Secured(Kvorum):
         if "tls" in self.guards:
             run_client([MAKE_CERTIFICATES, self.files, *map(self.node, range(self.nodes))], 60)
             self.trust = ssl.create_default_context(cafile=self.files / "ca.pem")
-        if "secret" in self.guards:
-            self.private_file("secret", secrets.token_hex(32))
         if "tokens" in self.guards:
             command = ["java", "-jar", self.options.jar, "token", "create", "load", "--read", "key-", "--write", "key-", "--monitor"]
             token = run_client([*command, "--file", self.files / "accounts.json"], 60).strip()
@@ -60,7 +57,6 @@ class Secured(Kvorum):
         certificate = [f"tls.certificateFile={own}.pem", f"tls.keyFile={own}-key.pem"]
         settings = {
             "tls": ["tls.mode=required", *certificate, f"tls.authoritiesFile={self.files}/ca.pem"],
-            "secret": [f"access.clusterSecretFile={self.files}/secret"],
             "tokens": [f"access.accountsFile={self.files}/accounts.json"],
         }
         return [*super().command(index), *(f"--set={setting}" for guard in self.guards for setting in settings.get(guard, []))]

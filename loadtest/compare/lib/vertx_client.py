@@ -6,13 +6,14 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from client import CALLS, JAVA
+from client import JAVA
 from generators import answer_of, tell
 from machine import ended, start_client
 from report import progress, table
 from settling import settle
 from subjects import Kvorum3
 
+CALLS = (64, 5000)
 SOURCE = Path(__file__).resolve().parents[1] / "vertx" / "VertxCallers.java"
 
 

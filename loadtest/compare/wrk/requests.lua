@@ -1,13 +1,12 @@
 -- The load of one cell: PUT, GET or both on random keys. Prints one line of JSON for the script that started wrk.
 --
---   wrk -t1 ... -s requests.lua URL -- keys=N bytes=N puts=0..100 seed=N prefix=TEXT [query=TEXT | page=N | batch=N | create=1 | add=1] [rate=N | patient=1]
+--   wrk -t1 ... -s requests.lua URL -- keys=N bytes=N puts=0..100 seed=N prefix=TEXT [query=TEXT | page=N | batch=N | create=1 | add=1] [rate=N]
 --
 -- puts is the percentage of PUTs among the requests. With a page the others are lists of so many keys, and with a batch the PUTs
 -- write so many. With create each PUT is of a new key, on the condition that it is absent. With add each one adds to the same key.
 -- With path=PATH, or login=PATH and cookiefile=FILE, the GETs ask for the pages of an application.
 -- With a rate there are so many requests a second, as long as there is a
--- connection that waits for no answer; without one each connection asks again as soon as it is answered, or, when they are patient
--- and it was refused, after the time that Retry-After names.
+-- connection that waits for no answer; without one each connection asks again as soon as it is answered.
 
 local here = debug.getinfo(1, 'S').source:match('^@(.*/)')
 local api = dofile(here .. 'api.lua')
@@ -44,8 +43,6 @@ function init(args)
   if given.rate then
     -- wrk asks for the delay before each request if there is such a function.
     delay = paced(tonumber(given.rate))
-  elseif given.patient then
-    response, delay = patient()
   end
 end
 
@@ -61,18 +58,6 @@ function paced(rate)
   return function()
     due = due + 1000 / rate
     return math.max(0, math.floor(due - millis() + 0.5))
-  end
-end
-
--- wrk does not tell which connection it asks for: as many of them wait as were refused, though not always the same ones.
-function patient()
-  local waits = {}
-  return function(status, headers)
-    if status == 503 then
-      table.insert(waits, tonumber(headers['Retry-After']) * 1000)
-    end
-  end, function()
-    return table.remove(waits) or 0
   end
 end
 

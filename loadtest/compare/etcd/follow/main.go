@@ -1,10 +1,8 @@
 // Followers of a prefix, for Kvorum and for etcd. Each has a connection of its own, as separate programs would.
 //
 //	follow-load -store kvorum|etcd -follow HOST:PORT -write HOST:PORT -prefix TEXT -followers N -writes N
-//	follow-load -store kvorum|etcd -follow HOST:PORT -prefix TEXT -followers N
 //
-// The first writes one key after the other, waits until all followers have heard each, and prints one line of JSON. The second follows
-// a prefix for each follower, says "following", and stays until it is ended.
+// It writes one key after the other, waits until all followers have heard each, and prints one line of JSON.
 package main
 
 import (
@@ -49,7 +47,7 @@ func main() {
 	written := flag.String("write", "", "host and port of the member that the writer asks")
 	prefix := flag.String("prefix", "followed/", "of the keys")
 	followers := flag.Int("followers", 1, "how many follow")
-	writes := flag.Int("writes", 0, "how many keys are written")
+	writes := flag.Int("writes", 1, "how many keys are written")
 	flag.Parse()
 	log.SetFlags(0)
 
@@ -57,28 +55,23 @@ func main() {
 	if *kind == "etcd" {
 		asked = &etcd{followed: *followed, written: *written}
 	}
-	if *writes == 0 {
-		followAll(asked, *followers, func(number int) string { return fmt.Sprintf("%s%d/", *prefix, number) }, func() {})
-		fmt.Println("following")
-		select {}
-	}
 	if err := json.NewEncoder(os.Stdout).Encode(measure(asked, *prefix, *followers, *writes)); err != nil {
 		log.Fatal(err)
 	}
 }
 
 // Returns when all have started.
-func followAll(asked store, followers int, prefixOf func(int) string, heard func()) {
+func followAll(asked store, followers int, prefix string, heard func()) {
 	var starting sync.WaitGroup
 	turns := make(chan struct{}, connectingAtOnce)
-	for number := range followers {
+	for range followers {
 		turns <- struct{}{}
 		starting.Add(1)
 		started := sync.OnceFunc(func() {
 			<-turns
 			starting.Done()
 		})
-		go func() { log.Fatal(asked.follow(prefixOf(number), started, heard)) }()
+		go func() { log.Fatal(asked.follow(prefix, started, heard)) }()
 	}
 	starting.Wait()
 }
@@ -86,7 +79,7 @@ func followAll(asked store, followers int, prefixOf func(int) string, heard func
 func measure(asked store, prefix string, followers, writes int) result {
 	var events atomic.Int64
 	allHeard := make(chan time.Time, 1)
-	followAll(asked, followers, func(int) string { return prefix }, func() {
+	followAll(asked, followers, prefix, func() {
 		if events.Add(1)%int64(followers) == 0 {
 			allHeard <- time.Now()
 		}
