@@ -41,15 +41,16 @@ final class MemoryWalk implements Walk {
             }
         }
         left = left.subList(seen, left.size());
+        List<byte[]> later = new ArrayList<>();
+        Consumer<Packed> showOrLeave = inRanges(record -> {
+            if (hasRoom) {
+                show(record, nowMillis, action);
+            } else {
+                later.add(record.utf8());
+            }
+        });
         while (hasRoom && seen < SLICE_LOOKED_AT && nextPart < KeyTable.PARTS) {
-            List<byte[]> later = new ArrayList<>();
-            seen += nextPart(record -> {
-                if (hasRoom) {
-                    show(record, nowMillis, action);
-                } else {
-                    later.add(record.utf8());
-                }
-            });
+            seen += records.table().forEach(nextPart++, showOrLeave);
             left = later;
         }
         return !left.isEmpty() || nextPart < KeyTable.PARTS;
@@ -63,22 +64,21 @@ final class MemoryWalk implements Walk {
     @Override
     public boolean nextHashes(Hashes hashes) {
         int seen = 0;
+Consumer<Packed> hash = inRanges(record -> hashes.visit(record.position(), records.packer().hashOfDots(record)));
         while (seen < SLICE_LOOKED_AT && nextPart < KeyTable.PARTS) {
-            seen += nextPart(
-                    record -> hashes.visit(record.position(), records.packer().hashOfDots(record)));
+seen += records.table().forEach(nextPart++, hash);
         }
         return nextPart < KeyTable.PARTS;
     }
 
-    /** Shows the next part's records in the selected ranges; returns how many it has in all. */
-    private int nextPart(Consumer<Packed> action) {
+private Consumer<Packed> inRanges(Consumer<Packed> action) {
         KeyRanges ranges = selection.ranges();
         boolean isAll = ranges.equals(KeyRanges.ALL);
-        return records.table().forEach(nextPart++, record -> {
+        return record -> {
             if (isAll || ranges.contains(record.position())) {
                 action.accept(record);
             }
-        });
+        };
     }
 
     @Override
