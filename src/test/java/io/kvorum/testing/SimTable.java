@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -25,6 +26,7 @@ public final class SimTable implements Table {
     private final Disk disk;
     private final String file;
     private final Random random;
+    private BooleanSupplier isCached;
     private final Predicate<Fault> strikes;
     private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     private Predicate<byte[]> damaged = key -> false;
@@ -45,6 +47,12 @@ public final class SimTable implements Table {
         this.disk = disk;
         this.file = file;
         this.random = random;
+        this.isCached = () -> random.nextInt(3) > 0;
+    }
+
+    /** Decides in place of chance whether a row is in the cache. */
+    public void cacheIf(BooleanSupplier decision) {
+        isCached = decision;
     }
 
     void load() throws IOException {
@@ -112,7 +120,7 @@ public final class SimTable implements Table {
 
     @Override
     public byte[] getIfCached(byte[] key) throws IOException {
-        return random.nextInt(3) > 0 ? read(key) : NOT_CACHED;
+        return isCached.getAsBoolean() ? read(key) : NOT_CACHED;
     }
 
     /** A few records, so that a few keys are enough for hits and misses. */

@@ -72,6 +72,24 @@ class RecordCacheTest {
     }
 
     @Test
+    void after_many_cold_keys_the_cache_of_the_table_is_tried_rarely_until_it_has_one_again() {
+        table.cacheIf(() -> false);
+        assertThat(readsQueuedFor("cold")).isEqualTo(KEYS);
+
+        table.cacheIf(() -> true);
+
+        assertThat(readsQueuedFor("warm")).isBetween(1, 7);
+    }
+
+    private int readsQueuedFor(String prefix) {
+        endReads();
+        for (int i = 0; i < KEYS; i++) {
+            store.prefetcher().keys(List.of(prefix + i), () -> {});
+        }
+        return callbacks.size();
+    }
+
+    @Test
     void a_record_too_large_to_be_cached_does_not_leave_the_former_one_there() {
         Record large = Versions.first("k", "b", 6, "v".repeat(Record.SMALL_BYTES));
         store.put(Versions.first("k", "a", 5, "v"));
