@@ -64,14 +64,15 @@ final class MemoryWalk implements Walk {
     @Override
     public boolean nextHashes(Hashes hashes) {
         int seen = 0;
-Consumer<Packed> hash = inRanges(record -> hashes.visit(record.position(), records.packer().hashOfDots(record)));
+        Consumer<Packed> hash = inRanges(
+                record -> hashes.visit(record.position(), records.packer().hashOfDots(record)));
         while (seen < SLICE_LOOKED_AT && nextPart < KeyTable.PARTS) {
-seen += records.table().forEach(nextPart++, hash);
+            seen += records.table().forEach(nextPart++, hash);
         }
         return nextPart < KeyTable.PARTS;
     }
 
-private Consumer<Packed> inRanges(Consumer<Packed> action) {
+    private Consumer<Packed> inRanges(Consumer<Packed> action) {
         KeyRanges ranges = selection.ranges();
         boolean isAll = ranges.equals(KeyRanges.ALL);
         return record -> {
