@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Registers;
+import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,5 +41,12 @@ class ConditionalSimulationTest {
                                 "reserved keys purged");
             }
         });
+    }
+
+    @Test
+    @Tag("long")
+    void a_write_ends_in_time_although_a_replica_does_not_say_whether_it_uses_the_turn() {
+        long seed = 774_756_958_967L;
+        Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("client heard outcome_unknown");
     }
 }

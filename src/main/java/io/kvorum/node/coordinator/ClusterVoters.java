@@ -93,8 +93,8 @@ final class ClusterVoters implements RoundPorts {
     }
 
     @Override
-    public Future<Dot> mintDot(String key) {
-        return storage.mintDot(key);
+    public Future<Dot> mintDot(String key, long deadlineNanos) {
+        return storage.mintDot(key, deadlineNanos);
     }
 
     @Override

@@ -127,10 +127,10 @@ public final class OwnStorage implements RepairStorage {
                         : failure);
     }
 
-    /** A dot for a write that a round makes. */
-    Future<Dot> mintDot(String key) {
-        StorageMessages.MintDot mint = new StorageMessages.MintDot(key);
-        return renewal == null ? ask(mint) : renewed().compose(done -> ask(mint));
+    /** A dot for a write that a round makes. With records on disk it can wait behind a slow read, hence the deadline. */
+    Future<Dot> mintDot(String key, long deadlineNanos) {
+        Supplier<Future<Dot>> mint = () -> bus.ask(new StorageMessages.MintDot(key), remaining(deadlineNanos));
+        return renewal == null ? mint.get() : renewed().compose(done -> mint.get());
     }
 
     /** See {@link StorageMessages.TakeSteps}. */

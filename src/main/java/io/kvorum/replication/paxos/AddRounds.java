@@ -78,7 +78,7 @@ final class AddRounds {
 
     /** The dots are minted first: once the sum is stored, nothing may fail that an answer needs. */
     private Future<Void> propose(Run run, Versioned own) {
-        List<Future<Dot>> dots = Stream.generate(() -> shared.rounds().mintDot(run.key()))
+        List<Future<Dot>> dots = Stream.generate(() -> shared.rounds().mintDot(run.key(), run.deadlineNanos()))
                 .limit(run.batch().size())
                 .toList();
         return Future.all(dots).compose(minted -> {

@@ -1,6 +1,7 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
@@ -171,20 +172,26 @@ final class BorrowedTurns {
             if (!answering(others, true).isEmpty()) {
                 return inTurn(write, others, true);
             }
-            long halfTime = ports.nanosIn(ports.millisUntil(write.deadlineNanos()) / 2);
-            return whenUnused(write.key(), halfTime).compose(unused -> afterWait(write));
+            return whenUnused(write).compose(unused -> afterWait(write));
         });
     }
 
-    /** A home that is gone may have lent the turn to a third replica, whose round must not be crossed. */
-    private Future<Void> whenUnused(String key, long untilNanos) {
-        return isInUseElsewhere(key).compose(used -> {
-            if (!used || ports.isOver(untilNanos)) {
-                return Future.succeededFuture();
+    /** A home that is gone may have lent the turn to a third replica, whose round must not be crossed. The write keeps half its time. */
+    private Future<Void> whenUnused(Write write) {
+        Promise<Void> over = Promise.promise();
+        Scheduler.Cancellable halfTime =
+                ports.scheduler().after(ports.millisUntil(write.deadlineNanos()) / 2, over::tryComplete);
+        askUntilUnused(write.key(), over);
+        return over.future().andThen(ended -> halfTime.cancel());
+    }
+
+    private void askUntilUnused(String key, Promise<Void> over) {
+        isInUseElsewhere(key).onSuccess(used -> {
+            if (used && !over.future().isComplete()) {
+                ports.scheduler().after(Silence.RECHECK_MILLIS, () -> askUntilUnused(key, over));
+            } else {
+                over.tryComplete();
             }
-            Promise<Void> due = Promise.promise();
-            ports.scheduler().after(Silence.RECHECK_MILLIS, due::complete);
-            return due.future().compose(now -> whenUnused(key, untilNanos));
         });
     }
 

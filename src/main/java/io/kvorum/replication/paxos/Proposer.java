@@ -139,14 +139,14 @@ public final class Proposer implements Rounds {
     /** Dots are minted in turn: a later one of this actor would cover those that still wait. */
     private Future<WriteAnswer> propose(WriteRequest request, Versioned own, Consumer<ReadAnswer> whenDecided) {
         return shared.rounds()
-                .mintDot(request.key())
+                .mintDot(request.key(), request.deadlineNanos())
                 .compose(dot -> write(request, Proposal.of(request, dot), seen(request), own, whenDecided));
     }
 
     /** The answer to a write that took effect just before the one that made this state. It gets an ETag that no replica ever holds. */
     private Future<WriteAnswer> replaced(WriteRequest request, ReadAnswer later) {
         HybridTimestamp round = later.versioned().maxTimestamp();
-        return shared.rounds().mintDot(request.key()).map(dot -> {
+        return shared.rounds().mintDot(request.key(), request.deadlineNanos()).map(dot -> {
             Versioned state =
                     Proposal.of(request, dot).replacedAt(round, ports.clock().wallMillis());
             return new WriteAnswer(request.key(), state, round, later.evidence());

@@ -20,7 +20,7 @@ public interface RoundPorts extends VoterPorts {
     Future<Boolean> understands(String node, Step probe);
 
     /** A dot that no other write has. */
-    Future<Dot> mintDot(String key);
+    Future<Dot> mintDot(String key, long deadlineNanos);
 
     /** Lets another node coordinate a linearizable read, in turn with the writes that it coordinates. */
     Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos);

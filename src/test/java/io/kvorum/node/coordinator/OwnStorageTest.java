@@ -33,6 +33,8 @@ class OwnStorageTest {
 
     private final List<Question<?>> asked = new ArrayList<>();
     private final List<Promise<?>> answers = new ArrayList<>();
+    private final List<Long> timeouts = new ArrayList<>();
+    private final ManualClock clock = new ManualClock();
     private final ReadGate readGate = new ReadGate("node1");
     private final NodeBus bus = new NodeBus(
             new Bus() {
@@ -40,6 +42,7 @@ class OwnStorageTest {
                 public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
                     Promise<A> answer = Promise.promise();
                     asked.add(question);
+                    timeouts.add(timeoutMillis);
                     answers.add(answer);
                     return answer.future();
                 }
@@ -50,7 +53,7 @@ class OwnStorageTest {
                 }
             },
             "node1");
-    private final OwnStorage storage = new OwnStorage(bus, readGate, new ManualClock());
+    private final OwnStorage storage = new OwnStorage(bus, readGate, clock);
 
     private Future<Minted> write() {
         return storage.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
@@ -110,6 +113,12 @@ class OwnStorageTest {
         assertThat(kinds()).containsExactly(RenewActor.class, RenewActor.class);
         answers.get(1).complete();
         assertThat(kinds()).containsExactly(RenewActor.class, RenewActor.class, Write.class);
+    }
+
+    @Test
+    void dot_is_awaited_only_until_the_deadline_of_its_write() {
+        storage.mintDot("key", clock.nanoTime() + 70_000_000);
+        assertThat(timeouts).containsExactly(70L);
     }
 
     @Test
