@@ -99,7 +99,7 @@ final class ReadCoordination {
         return answer.future();
     }
 
-    /** Whether the first round of the key has overtaken the blocking repair of a client's read. Rounds can answer the read then. */
+    /** Whether the first round of the key has overtaken the blocking repair. Rounds can then answer any read but a monotonic one. */
     boolean isOvertakenByRound() {
         return observer == null && blocking != null && blocking.metPromise();
     }

@@ -104,10 +104,7 @@ final class ReadPath {
                         request, askingOrder(quorum.nodes(), reads.pace()), quorum, asOf, settings, ports, reads)
                 .monotonic(observer);
         return read.start().transform((answer, failure) -> {
-            if (failure != null
-                    && heedsPromises
-                    && read.isOvertakenByRound()
-                    && !ports.isOver(request.deadlineNanos())) {
+            if (failure != null && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);
             }
             if (failure != null && checks.mayRetry(asOf, request.deadlineNanos())) {

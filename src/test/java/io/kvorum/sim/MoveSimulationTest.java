@@ -1,5 +1,7 @@
 package io.kvorum.sim;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Registers;
 import io.kvorum.sim.cluster.Tuning;
@@ -83,5 +85,12 @@ class MoveSimulationTest {
                 run.coverage().requireAll(OF_A_SEARCH);
             }
         });
+    }
+
+    @Test
+    @Tag("long")
+    void a_list_survives_a_first_round_that_overtakes_its_blocking_repair() {
+        long seed = 45_616_585_230L;
+        assertThatNoException().isThrownBy(() -> Simulation.runMoving(seed, Tuning.draw(seed), null));
     }
 }
