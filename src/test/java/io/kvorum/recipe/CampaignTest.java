@@ -173,6 +173,8 @@ class CampaignTest {
         time.advance(Campaign.LISTENER_MILLIS);
 
         assertThat(closed.succeeded()).isTrue();
+        // This cluster sends no event for an expiry, so Bob notices it only when he asks again.
+        time.advance(LockWatch.LONGEST_TRUST_MILLIS);
         assertThat(told).containsExactly("+Ada", "-Ada", "+Bob");
     }
 }
