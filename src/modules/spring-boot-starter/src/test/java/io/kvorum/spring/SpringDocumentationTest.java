@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SpringDocumentationTest {
+    private static final Path README = Path.of("../../../README.md");
     private static final Path DOCS = Path.of("../../docs/develop");
     private static final Path EXAMPLE = Path.of("../../examples/spring-boot-3/src");
     private static final Path METADATA = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
@@ -36,7 +37,10 @@ class SpringDocumentationTest {
             }
         }
 
-        assertThat(CODE.matcher(manual()).results().map(block -> block.group(1)))
+        String readme = Files.readString(README);
+        String pages = manual() + readme.substring(readme.indexOf("kvorum-spring-boot-starter"));
+
+        assertThat(CODE.matcher(pages).results().map(block -> block.group(1)))
                 .isNotEmpty()
                 .allMatch(example.toString()::contains);
     }
