@@ -18,8 +18,8 @@ const patience = 10 * time.Second
 // What all clients do together.
 type load struct {
 	space
-	clients, keys, puts, rate int
-	seed                      uint64
+	clients, keys, puts int
+	seed                uint64
 	// Keys created so far; nil unless the clients create keys.
 	created *atomic.Int64
 	// Whether all clients count in one key.
@@ -59,13 +59,12 @@ func (l load) run(members []member, length time.Duration) result {
 	ctx, cancel := context.WithCancel(context.Background())
 	began := time.Now()
 	defer time.AfterFunc(length, cancel).Stop()
-	due := &pace{began: began, rate: l.rate}
 	tallies := make([]tally, l.clients)
 	var running sync.WaitGroup
 	for client := range tallies {
 		running.Go(func() {
 			random := rand.New(rand.NewPCG(l.seed, uint64(client)))
-			tallies[client] = l.ask(ctx, client, members[client%len(members)], random, due)
+			tallies[client] = l.ask(ctx, client, members[client%len(members)], random)
 		})
 	}
 	running.Wait()
@@ -73,9 +72,9 @@ func (l load) run(members []member, length time.Duration) result {
 }
 
 // One client, until the time is up. What is under way then counts as sent only.
-func (l load) ask(ctx context.Context, client int, store member, random *rand.Rand, due *pace) tally {
+func (l load) ask(ctx context.Context, client int, store member, random *rand.Rand) tally {
 	var seen tally
-	for due.wait(ctx) {
+	for ctx.Err() == nil {
 		key, put := l.key(1+random.IntN(l.keys)), random.IntN(100) < l.puts
 		seen.sent++
 		var err error
@@ -152,23 +151,4 @@ func (l load) sum(tallies []tally, length time.Duration) result {
 		sum.Max = all[len(all)-1].Microseconds()
 	}
 	return sum
-}
-
-// When requests are due, if there are to be so many a second; without a rate each is due at once.
-type pace struct {
-	began time.Time
-	rate  int
-	given atomic.Int64
-}
-
-// Whether there is time for another request, once it is due. What could not be sent in its time is sent as soon as it can.
-func (p *pace) wait(ctx context.Context) bool {
-	if p.rate > 0 {
-		due := p.began.Add(time.Duration(p.given.Add(1)) * time.Second / time.Duration(p.rate))
-		select {
-		case <-time.After(time.Until(due)):
-		case <-ctx.Done():
-		}
-	}
-	return ctx.Err() == nil
 }

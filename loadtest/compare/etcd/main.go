@@ -1,6 +1,6 @@
 // Load for etcd over gRPC, as wrk is for HTTP: so many clients, each of which has one request under way.
 //
-//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-rate N | -create | -add | -count | -cas] [-ttl N]
+//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-create | -add | -count | -cas] [-ttl N]
 //	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -from N -to N
 //
 // The first asks for random keys, and prints the line of JSON that wrk/requests.lua
@@ -37,7 +37,6 @@ func main() {
 	ttl := flag.Int64("ttl", 0, "seconds that the keys of transactions last (default: for ever)")
 	seed := flag.Uint64("seed", 1, "of the order of the keys")
 	seconds := flag.Int("seconds", 10, "how long to ask")
-	rate := flag.Int("rate", 0, "requests a second of all clients together (default: as many as are answered)")
 	from := flag.Int("from", 1, "the first key to put once")
 	to := flag.Int("to", 0, "the last key to put once")
 	flag.Parse()
@@ -54,7 +53,7 @@ func main() {
 		fmt.Printf("filled %d refused %d\n", *to-*from+1, refused)
 		return
 	}
-	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, rate: *rate, add: *add, count: *count}
+	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, add: *add, count: *count}
 	asked.lease = new(atomic.Int64)
 	if *ttl > 0 {
 		members[0].shareLeases(*ttl, asked.lease)

@@ -141,7 +141,7 @@ def ready_after_kill(node: Confined, keys: int) -> float:
     restart(node, kill=False)
     put_random(node, keys, min(keys, LOGGED_KEYS), SCATTER)
     await_compactions(node)
-    return float(restart(node, kill=True)["ready_s"])
+    return float(restart(node, kill=True))
 
 
 def command_line(node: Confined, *arguments: object) -> None:

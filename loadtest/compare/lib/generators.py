@@ -94,8 +94,6 @@ def etcd_load(subject, load, seconds, seed):
     command = etcd_command(subject, load.connections, load.value_bytes, load.prefix)
     command += ["-keys", load.keys, "-puts", PUTS[load.op], "-seed", seed, "-seconds", seconds]
     command += [*ETCD_FLAGS.get(load.op, []), "-ttl", TTL_OPS.get(load.op, 0)]
-    if load.rate is not None:
-        command += ["-rate", load.rate]
     return wrk_result(run_client(command, seconds + 60), load)
 
 

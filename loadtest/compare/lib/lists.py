@@ -1,44 +1,27 @@
-"""Lists of a node with millions of keys: what the first one holds up, and a page beside that of a node with few."""
+"""Lists of a node with millions of keys: what the first one holds up, and how long a later page takes."""
 
 import http.client
-import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from fill import fill
 from generators import PAGE_KEYS, Load
-from growth import FewKeys
 from machine import Failure
-from measure import median, warm
-from report import table
-from subjects import Kvorum1, get
-from turns import ratios_of, rounds_of
+from measure import measure, warm
+from subjects import get
 
 PROBE_SECONDS = 0.001
 
 
-def run(context: Any) -> None:
-    options = context.options
-    few, _, many = options.growth_keys
-    with context.started_together((Kvorum1, FewKeys), java_opts=["-Xmx4g"]) as pair:
-        loads = [Load("LIST", 1, keys, options.value_bytes) for keys in (many, few)]
-        for subject, load in zip(pair, loads, strict=True):
-            fill(subject, load.keys, options.value_bytes, 256)
-        warm(pair[0], Load("GET", 1, many, options.value_bytes), options.settle)
-        first = first_list(pair[0])
-        for subject, load in zip(pair, loads, strict=True):
-            warm(subject, load, options.settle)
-        rounds = rounds_of(pair, loads, options)
-    invalid = next((cell["invalid"] for cells in rounds for cell in cells if cell["invalid"]), None)
-    if invalid:
-        raise Failure(invalid)
-    context.save({"first": first, "rounds": rounds})
-    table("The first list", ["keys", "seconds", "GETs meanwhile", "longest ms"], [[f"{many:,}", *first.values()]])
-    ratios = ratios_of(rounds, "p50_ms")
-    pages = [median([cells[i] for cells in rounds], "p50_ms") for i in (0, 1)]
-    row = [f"{many:,} / {few:,}", *pages, statistics.median(ratios), min(ratios), max(ratios)]
-    table(f"The median page of {PAGE_KEYS:,} keys, in turns", ["keys", "ms", "other's", "ratio", "lowest", "highest"], [row])
+def list_figures(subject: Any, options: Any) -> dict[str, float]:
+    reads, pages = (Load(op, 1, subject.key_count(), options.value_bytes) for op in ("GET", "LIST"))
+    warm(subject, reads, options.settle)
+    first = first_list(subject)
+    warm(subject, pages, options.settle)
+    later = measure(subject, pages, options)
+    if later["invalid"]:
+        raise Failure(later["invalid"])
+    return {**first, f"later page of {PAGE_KEYS:,}, ms": later["p50_ms"]}
 
 
 def first_list(subject: Any) -> dict[str, float]:
@@ -54,7 +37,7 @@ def first_list(subject: Any) -> dict[str, float]:
             reads.append(read_millis(probe))
         page.result()
     probe.close()
-    return {"seconds": time.monotonic() - began, "reads": len(reads), "longest_ms": max(reads)}
+    return {"first list, s": time.monotonic() - began, "longest GET meanwhile, ms": max(reads)}
 
 
 def read_millis(connection: http.client.HTTPConnection) -> float:

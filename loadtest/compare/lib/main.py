@@ -18,10 +18,8 @@ import engines
 import growth
 import heap
 import idempotency
-import lists
 import memory
 import own_clients
-import rate
 import repair
 import security
 import sessions
@@ -41,7 +39,6 @@ ROOT = Path(__file__).resolve().parents[3]
 MODES = {
     "compare": throughput,
     "sizes": sizes,
-    "rate": rate,
     "stall": stall,
     "growth": growth,
     "turns": turns,
@@ -50,7 +47,6 @@ MODES = {
     "startup": startup,
     "cores": cores,
     "watch": watch,
-    "lists": lists,
     "repair": repair,
     "sessions": sessions,
     "spring": spring,
@@ -68,7 +64,7 @@ QUICK = {
     "seconds": 2,
     "warmup": 1,
     "rounds": 1,
-    "growth_keys": [20_000, 100_000, 300_000],
+    "growth_keys": [20_000, 100_000],
     "minutes": 1,
     "data_mib": 50,
 }
@@ -108,13 +104,6 @@ def positives(text):
     return [positive(part) for part in text.split(",")]
 
 
-def three_sizes(text):
-    found = positives(text)
-    if len(found) != 3 or found != sorted(set(found)):
-        raise argparse.ArgumentTypeError(f"three numbers, growing, found {text}")
-    return found
-
-
 def parser():
     root = argparse.ArgumentParser(
         usage="loadtest/compare/run [MODE] [OPTIONS]",
@@ -129,7 +118,7 @@ def parser():
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, rate, turns, own-clients, stall and cores measure (default: all they can)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, turns, own-clients, stall and cores measure (default: all they can)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
@@ -138,19 +127,14 @@ def parser():
     add("--starts", type=positive, metavar="N", help="of turns, builds, startup and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
-    add(
-        "--growth-keys",
-        type=three_sizes,
-        metavar="N,N,N",
-        help="few, restarted with, many (default: 100000,1000000,5000000)",
-    )
+    add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, engines and repair (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
-    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: half the memory; memory: none)")
+    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: -Xmx4g; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
     # What the shell script found or built.
@@ -174,7 +158,7 @@ DEFAULTS = {
     "starts": 1,
     "keys": 100_000,
     "value_bytes": 100,
-    "growth_keys": [100_000, 1_000_000, 5_000_000],
+    "growth_keys": [1_000_000, 5_000_000],
     "minutes": 12,
     "memory_mib": 1024,
     "data_mib": 10_240,
@@ -221,7 +205,7 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    asked = chosen and options.mode in ("compare", "rate", "turns", "stall", "own-clients")
+    asked = chosen and options.mode in ("compare", "turns", "stall", "own-clients")
     etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
     shop = ["spring"] if options.mode in ("spring", "all") else []
     return etcd + shop + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "all") else [])
