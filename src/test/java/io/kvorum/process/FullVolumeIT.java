@@ -34,7 +34,8 @@ class FullVolumeIT {
             node.awaitReady();
             assertThat(node.api().put("before", "value").status()).isEqualTo(200);
             long pid = node.process().pid();
-            Process strace = strace("-f", "-p", Long.toString(pid), "-e", "inject=fsync,fdatasync:error=ENOSPC");
+            Path data = directory.toRealPath().resolve("kv-data/node1");
+            Process strace = failFsyncsOfLog(pid, data);
             try {
                 await("traced").atMost(Duration.ofSeconds(30)).until(() -> isTraced(pid));
                 assertThat(node.api().put("during", LARGE).status()).isEqualTo(504);
@@ -45,13 +46,23 @@ class FullVolumeIT {
                 strace.destroyForcibly();
             }
             assertThat(node.process().output())
-                    .contains("The disk that holds " + directory.toRealPath().resolve("kv-data/node1") + " is full")
+                    .contains("The disk that holds " + data + " is full")
                     .contains("Make room there")
                     .doesNotContain("cannot be trusted");
             node.start();
             node.awaitReady();
             assertThat(node.api().get("before").status()).isEqualTo(200);
         }
+    }
+
+    /** A new node still writes its voters and members. If those files failed first, it would stop before the PUT. */
+    private static Process failFsyncsOfLog(long pid, Path data) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of("-f", "-p", Long.toString(pid), "-e", "inject=fsync,fdatasync:error=ENOSPC"));
+        try (var segments = Files.newDirectoryStream(data, "wal-*")) {
+            segments.forEach(segment -> arguments.add("--trace-path=" + segment));
+        }
+        return strace(arguments.toArray(String[]::new));
     }
 
     private static boolean mayTrace() throws InterruptedException {
