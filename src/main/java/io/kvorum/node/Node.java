@@ -9,6 +9,7 @@ import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.health.HealthSource;
+import io.kvorum.http.health.WarmUp;
 import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.node.meters.DiskMeters;
@@ -118,6 +119,7 @@ public final class Node {
     private LoopPorts.Shared shared;
     private List<FrontVerticle> fronts;
     private volatile CoordinatorVerticle coordinator;
+    private boolean isRestart;
     private long filesTimer = -1;
     private long trimTimer = -1;
     private Future<Void> stopped;
@@ -252,6 +254,9 @@ public final class Node {
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
                 .compose(deployed -> coordinator.open(this::loseCluster))
                 .onSuccess(ready -> {
+                    if (isRestart) {
+                        view.serving().await(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
+                    }
                     state.enter(HealthSource.Status.UP);
                     ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
                 });
@@ -325,6 +330,7 @@ public final class Node {
         if (stored.topology() == null || stored.topology().layout().quorum() == null) {
             config.replicaWarnings().forEach(LOG::warn);
         }
+        isRestart = stored.topology() != null;
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
         coordinator =

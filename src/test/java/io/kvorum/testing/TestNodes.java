@@ -25,7 +25,7 @@ import org.awaitility.core.ConditionFactory;
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(40);
-    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400);
+    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400, 0);
 
     private final Path directory;
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
@@ -54,7 +54,9 @@ public final class TestNodes implements AutoCloseable {
 
     /** For tests that stop nodes under load, or depend in another way on the timers of production. */
     public TestNodes withDefaultTimers() {
-        timers = NodeTimers.DEFAULT;
+        NodeTimers usual = NodeTimers.DEFAULT;
+        // No warm-up: the compiler of this JVM works for all tests.
+        timers = new NodeTimers(usual.tickMillis(), usual.farewellMillis(), usual.quorumWaitMillis(), 0);
         return this;
     }
 

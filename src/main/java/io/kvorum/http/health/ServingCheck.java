@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the cluster can count on this node, so that an update may stop the next one: it holds its key ranges, and the
- * members that it reaches reach it. A member takes this node for up once a ping was answered, and pings all the time.
+ * Decides whether the cluster can count on this node, so that an update may stop the next one: it holds its key ranges, the
+ * members that it reaches reach it, and it is {@linkplain WarmUp warm}. A member takes this node for up once a ping was answered, and
+ * pings all the time.
  *
  * <p>A node that has served goes on serving until it leaves. Otherwise the loss of one member, whose keys all others then receive,
  * would take every node out of the load balancer at once. One for each node; used from any thread.
@@ -23,6 +24,7 @@ public final class ServingCheck {
     private final ReadGate readGate;
     private final Supplier<Topology> topology;
     private final Set<String> pingedBy = new HashSet<>();
+    private WarmUp warmUp;
     private boolean hasServed;
 
     /** @param topology the one in force; null before the node knows it */
@@ -30,6 +32,11 @@ public final class ServingCheck {
         this.self = self;
         this.readGate = readGate;
         this.topology = topology;
+    }
+
+    /** To be called before a restarted node says that it is up. A new one does not wait, because no rolling restart does for it. */
+    public synchronized void await(WarmUp begun) {
+        warmUp = begun;
     }
 
     /** A ping counts only once this node refuses nothing, for a refusal may make the member take it for down again. */
@@ -85,6 +92,9 @@ public final class ServingCheck {
                     "The node is waiting to be contacted by " + missing
                             + " of the members that it can reach. If this persists, check that"
                             + " they can reach it at http.advertised");
+        }
+        if (warmUp != null && known.memberIds().size() > 1 && !warmUp.isOver()) {
+            throw refusal("warming_up", "The node is warming up after its restart, which takes a few seconds");
         }
         hasServed = true;
     }

@@ -6,7 +6,8 @@ package io.kvorum.node.settings;
  * @param tickMillis between two rounds of the coordinator's background work
  * @param farewellMillis how long a stopping server goes on answering, so that busy clients hear that their connections end
  * @param quorumWaitMillis the longest that a request waits for nodes that may have started; see {@code QuorumWait}
+ * @param warmUpMillis the longest that a restarted node holds up a rolling restart while it is cold; see {@code WarmUp}
  */
-public record NodeTimers(long tickMillis, long farewellMillis, long quorumWaitMillis) {
-    public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000);
+public record NodeTimers(long tickMillis, long farewellMillis, long quorumWaitMillis, long warmUpMillis) {
+    public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000, 10_000);
 }

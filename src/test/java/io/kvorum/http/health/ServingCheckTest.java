@@ -8,6 +8,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.testing.ManualClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,9 @@ class ServingCheckTest {
     private final ReadGate gate = new ReadGate("a");
     private Topology topology = Topology.initial(List.of(A, B, C));
     private final ServingCheck check = new ServingCheck("a", gate, () -> topology);
+
+    private final ManualClock clock = new ManualClock();
+    private long compilerMillis = 5_000;
 
     private Object stage(String... reached) {
         try {
@@ -63,6 +67,41 @@ class ServingCheckTest {
         assertThat(stage("a", "b")).isEqualTo("unconfirmed");
         gate.confirmed();
         assertThat(stage("a", "b")).isEqualTo("unreached");
+    }
+
+    private Object stageAfter(long millis, long compiled) {
+        clock.advanceMillis(millis);
+        compilerMillis += compiled;
+        return stage("a", "b");
+    }
+
+    private void restart() {
+        check.await(new WarmUp(clock, () -> compilerMillis, 10_000));
+        check.pinged("b", UP);
+    }
+
+    @Test
+    void restarted_node_serves_once_its_compiler_was_calm_for_a_second() {
+        restart();
+        assertThat(stageAfter(500, 0)).isEqualTo("warming_up");
+        assertThat(stageAfter(500, 400)).isEqualTo("warming_up");
+        assertThat(stageAfter(2_000, 201)).isEqualTo("warming_up");
+        assertThat(stageAfter(1_000, 100)).isEqualTo("serving");
+        assertThat(stageAfter(1_000, 900)).isEqualTo("serving");
+    }
+
+    @Test
+    void busy_compiler_holds_up_a_rolling_restart_only_until_the_limit() {
+        restart();
+        assertThat(stageAfter(9_999, 9_000)).isEqualTo("warming_up");
+        assertThat(stageAfter(1, 1)).isEqualTo("serving");
+    }
+
+    @Test
+    void only_member_does_not_wait_to_be_warm() {
+        topology = Topology.initial(List.of(A));
+        restart();
+        assertThat(stage("a")).isEqualTo("serving");
     }
 
     @Test

@@ -121,7 +121,9 @@ public record Tuning(
     /** Under {@link #NONE} no request waits for its quorum, as if each were short of time. */
     NodeTimers timers() {
         NodeTimers usual = NodeTimers.DEFAULT;
-        return equals(NONE) ? new NodeTimers(usual.tickMillis(), usual.farewellMillis(), 0) : usual;
+        return equals(NONE)
+                ? new NodeTimers(usual.tickMillis(), usual.farewellMillis(), 0, usual.warmUpMillis())
+                : usual;
     }
 
     /** Under {@link #NONE} neither clients nor forwarding nodes repeat writes. */
