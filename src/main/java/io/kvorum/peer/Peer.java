@@ -116,6 +116,13 @@ final class Peer {
         return sickness != null;
     }
 
+    /** Whether the peer has answered some call in this much time, and did not call itself sick. */
+    synchronized boolean wasHealthyWithin(long millis) {
+        return answers
+                && !isSick()
+                && clock.nanoTime() - health.lastContactNanos().orElseThrow() < TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
     /** If the peer is down and silent, no request is used to probe it until it answers again. */
     synchronized void leaveToPings() {
         isLeftToPings = !health.reachable() && lastFailed.wasSlow();

@@ -191,14 +191,16 @@ final class PeerLink {
 
     private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
         // How long a forwarded write takes is up to the client's patience and the other replicas, not to who takes it.
-        // And a node that
-        // lists its keys for the first time has to sort them.
+        // And a node that lists its keys for the first time has to sort them.
         boolean mayTakeLonger = PeerCalls.isForward(call.route().path())
                 || call.equals(PeerCalls.KEYS)
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)
                 || (call.isAboutKeys() && timeoutMillis < fairMillis);
-        return PeerHttp.meansDown(failure) && !(mayTakeLonger && failure instanceof TimeoutException);
+        // A peer that answers other calls is only busy. Taking it for down would fail all that waits for it, and the retries
+        // would make it busier.
+        return PeerHttp.meansDown(failure)
+                && !(failure instanceof TimeoutException && (mayTakeLonger || peer.wasHealthyWithin(fairMillis)));
     }
 
     private void failWaiting() {

@@ -8,6 +8,7 @@ import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerHealth;
+import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -130,6 +131,33 @@ class PeerLinkTest {
         assertThat(link.reachable()).isTrue();
 
         link.store(record, clock.nanoTime() + Duration.ofSeconds(1).toNanos());
+        replies.remove().fail(new TimeoutException("1000 ms"));
+        assertThat(link.reachable()).isFalse();
+    }
+
+    @Test
+    void a_timeout_says_nothing_against_a_peer_that_answers_other_calls() {
+        Record record = Versions.first("a", "node1@1", 1, "x");
+        link.store(record, clock.nanoTime() + Duration.ofSeconds(1).toNanos());
+        Promise<Wire.Reply> slow = replies.remove();
+        clock.advanceMillis(600);
+        link.store(record, clock.nanoTime() + Duration.ofSeconds(1).toNanos());
+        answer(Buffer.buffer("{\"ok\":true}\n"));
+        link.store(record, clock.nanoTime() + Duration.ofSeconds(1).toNanos());
+
+        clock.advanceMillis(400);
+        slow.fail(new TimeoutException("1000 ms"));
+        assertThat(link.reachable()).isTrue();
+
+        clock.advanceMillis(600);
+        replies.remove().fail(new TimeoutException("1000 ms"));
+        assertThat(link.reachable()).isFalse();
+    }
+
+    @Test
+    void a_timeout_counts_against_a_peer_that_answers_but_is_sick() {
+        link.store(Versions.first("a", "node1@1", 1, "x"), clock.nanoTime() + FAR);
+        link.peer().answered(Sickness.DISK_HUNG.wireName());
         replies.remove().fail(new TimeoutException("1000 ms"));
         assertThat(link.reachable()).isFalse();
     }
