@@ -19,7 +19,12 @@ final class Outboxes {
     }
 
     private boolean isAnyBusy() {
-        return byEndpoint.values().stream().anyMatch(Outbox::isBusy);
+        for (Outbox outbox : byEndpoint.values()) {
+            if (outbox.isBusy()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void flushAll() {

@@ -5,6 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.version.Level;
 import io.kvorum.version.WholeNumber;
+import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -68,8 +69,11 @@ public final class RequestField<T> {
         this.since = since;
         this.name = name;
         this.type = type;
-        this.operations = operations;
-        this.places = places;
+        // Asked for every option of every request, and an EnumSet answers with one bit.
+        this.operations = EnumSet.noneOf(Operation.class);
+        this.operations.addAll(operations);
+        this.places = EnumSet.noneOf(Place.class);
+        this.places.addAll(places);
         this.description = description;
     }
 

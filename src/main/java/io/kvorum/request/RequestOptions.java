@@ -11,6 +11,9 @@ import java.util.function.Function;
 public final class RequestOptions {
     public static final RequestOptions NONE = new RequestOptions();
 
+    /** As many as an attempt of a write has. */
+    private static final int USUAL_FIELDS = 4;
+
     /** Fields and their values in turns. There are few: looking through them costs less than making a map. */
     private final Object[] said;
 
@@ -30,16 +33,21 @@ public final class RequestOptions {
      */
     public static RequestOptions read(
             Operation operation, String key, List<RequestField<?>> fields, Function<RequestField<?>, Object> said) {
-        RequestOptions options = NONE;
+        Object[] all = NONE.said;
+        int length = 0;
         for (RequestField<?> field : fields) {
             Object found = said.apply(field);
             if (found != null) {
                 field.requireAllowedOn(operation);
                 Object value = field.read(key, found);
-                options = field.isOn(operation) ? options.put(field, value) : options;
+                if (field.isOn(operation)) {
+                    all = length < all.length ? all : Arrays.copyOf(all, length + 2 * USUAL_FIELDS);
+                    all[length++] = field;
+                    all[length++] = value;
+                }
             }
         }
-        return options;
+        return length == 0 ? NONE : new RequestOptions(length == all.length ? all : Arrays.copyOf(all, length));
     }
 
     /** What the request says here, null when it says nothing. */
@@ -112,6 +120,9 @@ public final class RequestOptions {
 
     /** These and the others. */
     public RequestOptions and(RequestOptions others) {
+        if (isEmpty()) {
+            return others;
+        }
         RequestOptions all = this;
         for (int i = 0; i < others.said.length; i += 2) {
             all = all.put(others.said[i], others.said[i + 1]);
