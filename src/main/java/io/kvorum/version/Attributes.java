@@ -142,9 +142,10 @@ public final class Attributes {
         return textOf(PROMISED, bytes, from, to) >= 0;
     }
 
-    /** Whether a sibling has receipts; the bytes are as in {@link #sayPromised}. */
-    public static boolean sayReceipts(byte[] bytes, int from, int to) {
-        return textOf(Attribute.RECEIPTS.fieldBytes(), bytes, from, to) >= 0;
+    /** False if a sibling has no receipts that are {@linkplain Receipts#areWorthStripping worth stripping}; true if it may. */
+    public static boolean mayHaveReceiptsToStrip(byte[] bytes, int from, int to) {
+        int text = textOf(Attribute.RECEIPTS.fieldBytes(), bytes, from, to);
+        return text >= 0 && !ReceiptsCodec.isOneBareReceipt(bytes, text, ByteScan.plainEnd(bytes, text, to));
     }
 
     /** The promise of the key beside them; {@link HybridTimestamp#ZERO} without one, or when its text is no timestamp. */

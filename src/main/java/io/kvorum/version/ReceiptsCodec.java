@@ -30,13 +30,20 @@ final class ReceiptsCodec {
     /** Room for a client's or a receipt's numbers. */
     private static final int NUMBERS_BYTES = 128;
 
+    /** No text of a single receipt without a value is longer. */
+    private static final int LONGEST_BARE_TEXT = 160;
+
     private final List<String> actors = new ArrayList<>(1);
     private final long base;
     private ByteBuffer buffer;
 
-    private ReceiptsCodec(Sibling owner, long base, ByteBuffer buffer) {
+    private ReceiptsCodec(long base, ByteBuffer buffer) {
         this.base = base;
         this.buffer = buffer;
+    }
+
+    private ReceiptsCodec(Sibling owner, long base, ByteBuffer buffer) {
+        this(base, buffer);
         actors.add(owner.dot().actor());
     }
 
@@ -131,6 +138,43 @@ final class ReceiptsCodec {
         } catch (IllegalArgumentException | BufferUnderflowException unreadable) {
             return null;
         }
+    }
+
+    /** Whether the text is a single receipt without a value, as an insert leaves it. This costs a fraction of {@link #decode}. */
+    static boolean isOneBareReceipt(byte[] text, int from, int to) {
+        if (to - from > LONGEST_BARE_TEXT) {
+            return false;
+        }
+        try {
+            ByteBuffer buffer = ByteBuffer.wrap(Base64.getDecoder().decode(Arrays.copyOfRange(text, from, to)));
+            return new ReceiptsCodec(buffer.getLong(), buffer).skipOneBareReceipt() && !buffer.hasRemaining();
+        } catch (IllegalArgumentException | BufferUnderflowException unreadable) {
+            return false;
+        }
+    }
+
+    private boolean skipOneBareReceipt() {
+        number(); // horizon
+        number(); // plain horizon
+        buffer.getLong(); // hash
+        number(); // done
+        if (number() != 1) {
+            return false;
+        }
+        number(); // birth
+        buffer.getInt(); // checksum
+        number(); // timestamp
+        long flags = number();
+        if ((flags & DOT) != 0) {
+            if (number() != 0) {
+                return false;
+            }
+            number(); // counter
+        }
+        if ((flags & EXPIRES) != 0) {
+            number();
+        }
+        return (flags & VALUE) == 0;
     }
 
     private Receipts receipts() {

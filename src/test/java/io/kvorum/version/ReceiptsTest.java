@@ -104,6 +104,26 @@ class ReceiptsTest {
     }
 
     @Test
+    void the_quick_check_passes_over_a_single_receipt_without_a_value_and_over_nothing_else() {
+        receipts.put(1, at(-2), receipt(DOT, null));
+        assertThat(mayHaveReceiptsToStrip()).isFalse();
+        receipts.put(1, at(-2), receipt(DOT, Value.text("token")));
+        assertThat(mayHaveReceiptsToStrip()).isTrue();
+        receipts.put(1, at(-2), receipt(DOT, null));
+        receipts.put(1, at(-1), receipt(DOT, null));
+        assertThat(mayHaveReceiptsToStrip()).isTrue();
+        receipts.acknowledge(1, at(-2));
+        assertThat(mayHaveReceiptsToStrip()).isFalse();
+        receipts.acknowledge(2, at(-2));
+        assertThat(mayHaveReceiptsToStrip()).isTrue();
+    }
+
+    private boolean mayHaveReceiptsToStrip() {
+        byte[] fields = receipts.attachTo(WRITTEN, 0).last().attributes().fields();
+        return Attributes.mayHaveReceiptsToStrip(fields, 0, fields.length);
+    }
+
+    @Test
     void a_taken_value_is_stripped_and_no_merge_brings_it_back() {
         receipts.put(1, at(-1), receipt(DOT, null));
         assertThat(Receipts.areWorthStripping(receipts.attachTo(WRITTEN, 0))).isFalse();

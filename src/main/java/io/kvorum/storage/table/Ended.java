@@ -53,7 +53,7 @@ public enum Ended {
             return false;
         }
         byte[] fields = state.last().attributes().fields();
-        return Attributes.sayReceipts(fields, 0, fields.length)
+        return Attributes.mayHaveReceiptsToStrip(fields, 0, fields.length)
                 && (fields.length > SHORT_RECEIPTS_BYTES || Receipts.areWorthStripping(state));
     }
 }

@@ -23,7 +23,7 @@ final class PackedDue {
                         ? Expiry.NEVER_MILLIS
                         : kind.dueMillis(packer.unpack(record).versioned());
             case RECEIPTS ->
-                hasReceipts(record) ? kind.dueMillis(packer.unpack(record).versioned()) : Expiry.NEVER_MILLIS;
+                mayHaveReceiptsToStrip(record) ? kind.dueMillis(packer.unpack(record).versioned()) : Expiry.NEVER_MILLIS;
             case TOMBSTONES ->
                 hasValue ? Expiry.NEVER_MILLIS : Packer.timestamp(record).millis();
         };
@@ -58,14 +58,14 @@ final class PackedDue {
                 : Expiry.NEVER_MILLIS;
     }
 
-    private static boolean hasReceipts(Packed record) {
+    private static boolean mayHaveReceiptsToStrip(Packed record) {
         PackedReader in = atSiblings(record);
         if (in.number() == 0) {
             return false;
         }
         timestamp(in);
         int attributes = in.skipValue();
-        return Attributes.sayReceipts(record.bytes(), in.at() - attributes, in.at());
+        return Attributes.mayHaveReceiptsToStrip(record.bytes(), in.at() - attributes, in.at());
     }
 
     private static PackedReader atSiblings(Packed record) {
