@@ -5,18 +5,26 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.storage.table.KeyPage;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Does lists of keys step by step, one after another, so that nothing else on the loop waits for more than a step. Most take a single
- * one; the first, for which the index is made, takes many. Used on the owner's loop.
+ * one; the first, for which the index is made, takes many. Short lists that have queued up share a step: at one list for each pause,
+ * a queue would never empty while clients keep listing. Used on the owner's loop.
  */
 final class Lists {
     private static final int MOST_WAITING = 1_000;
     /** Tasks that follow at once would run before the loop looks at its sockets again. */
     private static final int PAUSE_MILLIS = 1;
+
+    /** A step takes no further list once its pages have so many keys. */
+    private static final int STEP_KEYS = 2_048;
+    /** What a list costs beside its keys, counted in keys. */
+    private static final int LIST_KEYS = 64;
 
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -45,16 +53,21 @@ final class Lists {
     }
 
     private void step() {
-        Waiting first = waiting.peek();
-        KeyPage page = first.list().get();
-        if (page != null) {
-            waiting.remove();
+        List<Runnable> answers = new ArrayList<>(1);
+        int keys = 0;
+        while (keys < STEP_KEYS && !waiting.isEmpty()) {
+            KeyPage page = waiting.peek().list().get();
+            if (page == null) {
+                break;
+            }
+            Consumer<KeyPage> done = waiting.remove().done();
+            answers.add(() -> done.accept(page));
+            keys += LIST_KEYS + page.keys().size();
         }
         if (!waiting.isEmpty()) {
             scheduler.after(PAUSE_MILLIS, this::step);
         }
-        if (page != null) {
-            first.done().accept(page);
-        }
+        // Last, because a callback may begin the next list.
+        answers.forEach(Runnable::run);
     }
 }

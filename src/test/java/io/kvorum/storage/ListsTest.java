@@ -53,7 +53,26 @@ class ListsTest {
         run("b", 1);
         assertThat(seen).containsExactly("a");
         pass(10);
-        assertThat(seen).containsExactly("a", "a", "pause", "a", "a done", "pause", "b", "b done", "pause");
+        assertThat(seen).containsExactly("a", "a", "pause", "a", "b", "a done", "b done", "pause");
+    }
+
+    @Test
+    void a_queue_of_short_lists_empties_in_a_few_steps() {
+        run("long", 2);
+        for (int i = 0; i < 63; i++) {
+            run("short", 1);
+        }
+        pass(10);
+        assertThat(seen).filteredOn("short done"::equals).hasSize(63);
+        assertThat(seen).filteredOn("pause"::equals).hasSize(2);
+    }
+
+    @Test
+    void a_list_that_a_callback_begins_is_answered_once() {
+        lists.run(list("a", 2), page -> run("c", 2));
+        run("b", 1);
+        pass(10);
+        assertThat(seen).containsExactly("a", "a", "b", "c", "b done", "pause", "c", "c done", "pause");
     }
 
     @Test
