@@ -81,6 +81,46 @@ public final class ByteScan {
         return at;
     }
 
+    /**
+     * Where the quote is that ends a JSON string, {@code to} when there is none. Escapes are not checked, and do not slow it down.
+     *
+     * @param from behind the opening quote
+     */
+    public static int closingQuote(byte[] json, int from, int to) {
+        int at = from;
+        while (at < to) {
+            if (at - from >= 2 && at <= to - Long.BYTES) {
+                // A quote behind exactly one backslash is escaped. Longer rows of backslashes are rare, and counted below.
+                long escaped = matches(json, at - 1, BACKSLASHES) & ~matches(json, at - 2, BACKSLASHES);
+                long found = matches(json, at, QUOTES) & ~escaped;
+                if (found == 0) {
+                    at += Long.BYTES;
+                    continue;
+                }
+                at += first(found);
+            }
+            if (json[at] == '"' && !isEscaped(json, from, at)) {
+                return at;
+            }
+            at++;
+        }
+        return to;
+    }
+
+    private static boolean isEscaped(byte[] json, int from, int at) {
+        int row = at;
+        while (row > from && json[row - 1] == '\\') {
+            row--;
+        }
+        return (at - row) % 2 == 1;
+    }
+
+    /** Marks those of eight bytes that equal the pattern's, and unlike {@link #zeros} no others. */
+    private static long matches(byte[] bytes, int at, long pattern) {
+        long differences = (long) EIGHT.get(bytes, at) ^ pattern;
+        return ~(((differences & ~HIGH_BITS) + ~HIGH_BITS) | differences) & HIGH_BITS;
+    }
+
     private static boolean isVerbatim(byte b) {
         return (b & 0xff) >= ' ' && b != '"' && b != '\\';
     }

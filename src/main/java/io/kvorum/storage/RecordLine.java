@@ -30,6 +30,17 @@ final class RecordLine {
         record = plain.read(lines.bytes(), lines.from(), lines.to()) ? null : RecordCodec.decode(lines.line());
     }
 
+    /**
+     * Only checks the line that the reader is at, which this node has just written; see {@link PlainLine#skim}.
+     *
+     * @throws MalformedRecordException see {@link RecordCodec#decode}
+     */
+    void skim(LineReader lines) throws MalformedRecordException {
+        if (!plain.skim(lines.bytes(), lines.from(), lines.to())) {
+            RecordCodec.decode(lines.line());
+        }
+    }
+
     /** The parts of the line, null when only {@link #record} can tell. */
     PlainLine plainOrNull() {
         return record == null ? plain : null;

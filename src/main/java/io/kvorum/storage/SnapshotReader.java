@@ -15,6 +15,7 @@ final class SnapshotReader implements AutoCloseable {
     private final LineReader lines;
     private final RecordLine record = new RecordLine();
     private final CRC32C crc = new CRC32C();
+    private boolean skims;
     private int level = 1;
     private long firstSegment;
     private long commit;
@@ -37,6 +38,13 @@ final class SnapshotReader implements AutoCloseable {
         this.sink = sink;
         this.skips = skips;
         this.lines = new LineReader(disk.read(name), WalFormat.MAX_LINE);
+    }
+
+    /** Opens a file that this node has just written, only to verify it. Its values need not be decoded for that. */
+    static SnapshotReader toVerify(Disk disk, String name, StorageSettings settings) throws IOException {
+        SnapshotReader reader = new SnapshotReader(disk, name, settings, record -> {}, new SkipLog(false));
+        reader.skims = true;
+        return reader;
     }
 
     /** Reads about so many bytes; true when there is nothing more to read. */
@@ -72,14 +80,22 @@ final class SnapshotReader implements AutoCloseable {
         if (lines.offset() == 0) {
             header(lines.line());
         } else if (WalFormat.looksLikeRecord(lines)) {
-            record.read(lines);
-            sink.accept(record);
-            records++;
+            acceptRecord();
         } else {
             end(lines.line());
         }
         crc.update(lines.bytes(), lines.from(), lines.length());
         crc.update('\n');
+    }
+
+    private void acceptRecord() throws MalformedRecordException {
+        if (skims) {
+            record.skim(lines);
+        } else {
+            record.read(lines);
+            sink.accept(record);
+        }
+        records++;
     }
 
     private void header(byte[] line) throws MalformedRecordException {

@@ -154,7 +154,7 @@ public final class SnapshotWriter {
     /** Reads back the next piece of what was written; true when all of it was proven. */
     boolean verify(StorageSettings settings) throws IOException {
         if (proof == null) {
-            proof = new SnapshotReader(disk, TEMPORARY_FILE, settings, record -> {}, new SkipLog(false));
+            proof = SnapshotReader.toVerify(disk, TEMPORARY_FILE, settings);
         }
         boolean done = proof.step(VERIFIED_BYTES);
         if (done) {

@@ -30,6 +30,8 @@ public final class PlainLine {
     /** Null until a text is not plain ASCII. */
     private TextReader texts;
 
+    private boolean skipsValues;
+
     private final Span key = new Span();
     private Part[] siblings = {new Part()};
     private int siblingCount;
@@ -132,6 +134,19 @@ public final class PlainLine {
         }
     }
 
+    /**
+     * As {@link #read}, but leaves the value undecoded, and none of the parts counts. For a line that this node has just encoded: any
+     * bytes are a value, so only the checksum can tell a damaged one.
+     */
+    public boolean skim(byte[] bytes, int offset, int end) {
+        skipsValues = true;
+        try {
+            return read(bytes, offset, end);
+        } finally {
+            skipsValues = false;
+        }
+    }
+
     /** What {@link VectorClock#ofSorted}, {@link Dot} and {@link Versioned#of} demand, in bytes: plain texts sort as they do. */
     private boolean isOneSibling() {
         Part sibling = siblings[0];
@@ -213,7 +228,11 @@ public final class PlainLine {
     }
 
     private void value(Span value) throws NotPlain {
-        if (!took(PlainLineWriter.VALUE)) {
+        if (skipsValues) {
+            require(took(PlainLineWriter.VALUE) || took(PlainLineWriter.BASE64));
+            at = ByteScan.closingQuote(line, at, to);
+            require(at < to);
+        } else if (!took(PlainLineWriter.VALUE)) {
             take(PlainLineWriter.BASE64);
             decoded(value, texts().base64OrNull(line, at, to));
             require(texts.wasCanonical() && !Utf8.isValid(value.bytes));

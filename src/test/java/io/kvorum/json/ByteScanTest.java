@@ -2,6 +2,7 @@ package io.kvorum.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -78,5 +79,23 @@ class ByteScanTest {
                 assertThat(ByteScan.hasAt(bytes, at, other)).isFalse();
             }
         }
+    }
+
+    @Test
+    void a_string_ends_at_the_first_quote_that_no_backslash_escapes() {
+        byte[] letters = {'\\', '\\', '\\', '"', '#', ']', 'x', (byte) ('"' | 0x80), (byte) ('\\' | 0x80)};
+        Seeds.forEach(20_000, (random, i) -> {
+            byte[] json = new byte[1 + random.nextInt(40)];
+            for (int at = 0; at < json.length; at++) {
+                json[at] = letters[random.nextInt(letters.length)];
+            }
+            int from = random.nextInt(json.length);
+            int to = json.length - random.nextInt(json.length - from);
+            int end = from;
+            while (end < to && json[end] != '"') {
+                end += json[end] == '\\' ? 2 : 1;
+            }
+            assertThat(ByteScan.closingQuote(json, from, to)).isEqualTo(Math.min(end, to));
+        });
     }
 }

@@ -198,7 +198,9 @@ class PlainLineTest {
             int offset = random.nextInt(30);
             byte[] around = plainText(random, offset + bytes.length + 9).getBytes(StandardCharsets.US_ASCII);
             System.arraycopy(bytes, 0, around, offset, bytes.length);
+            boolean skimmed = line.skim(around, offset, offset + bytes.length);
             boolean read = line.read(around, offset, offset + bytes.length);
+            assertThat(skimmed).isEqualTo(read);
             List<Sibling> siblings = record.versioned().siblings();
             if (PlainLine.recordOrNull(bytes) == null || siblings.size() != 1) {
                 assertThat(read).isFalse();
@@ -267,6 +269,26 @@ class PlainLineTest {
             assertThat(new PlainLine().read(Arrays.copyOf(line, i), 0, i))
                     .as("nothing after %s", i)
                     .isFalse();
+        }
+    }
+
+    @Test
+    void skimming_finds_a_damaged_byte_anywhere_and_a_broken_record_around_the_value() {
+        byte[] line = generated("k", holding("a@1", Value.text("\"é\" and \\")));
+        assertThat(new PlainLine().skim(line, 0, line.length)).isTrue();
+        String text = new String(line, StandardCharsets.ISO_8859_1);
+        int valueFrom = text.indexOf("\\\"");
+        int valueTo = text.indexOf("\"}]");
+        for (int i = 0; i < line.length; i++) {
+            byte[] changed = line.clone();
+            changed[i] ^= 1;
+            assertThat(new PlainLine().skim(changed, 0, line.length)).as("byte %s", i).isFalse();
+            byte[] sealed = Checksum.seal(changed, line.length - Checksum.SUFFIX_LENGTH);
+            if (i < valueFrom || i >= valueTo) {
+                assertThat(new PlainLine().skim(sealed, 0, line.length))
+                        .as("byte %s, sealed again", i)
+                        .isEqualTo(JacksonLines.readOrNull(sealed) != null);
+            }
         }
     }
 
