@@ -13,8 +13,8 @@ import java.util.List;
 
 /** A call as an item of a {@link SharedBatch}. Unlike {@link Messages}, this keeps a JSON document as it is spelt. */
 final class BatchItems {
-    /** A larger value gains little in a batch, and would delay the other items. */
-    private static final int MOST_BYTES = 8 * 1024;
+    /** Four still share a batch. A larger value gains little there, and would delay the other items. */
+    private static final int MOST_BYTES = 16 * 1024;
 
     private static final int ENVELOPE = 40;
     private static final int ATTEMPT_BYTES = 160;

@@ -12,23 +12,40 @@ import java.util.Arrays;
 
 /**
  * The items of a JSON array, each in the bytes that it came in. All of the array is checked before the first item can be had: whoever
- * acts on the items has not begun when one of the last is broken.
+ * acts on the items has not begun when one of the last is broken. {@link PlainDocument} checks the items. At the first that it does not
+ * take, a parser begins anew, and says what is wrong.
  */
 public final class ArrayItems {
     private final String what;
     private final byte[] json;
-    private final JsonParser parser;
+    /** Null while all items were plain. */
+    private JsonParser parser;
+
     private int depth;
+    /** Where the next item to check begins, and after the check the next to take. */
     private int at;
 
     /**
      * @param what the body is called in messages
-     * @throws KvorumException INVALID_REQUEST when it is not valid UTF-8 or no array
+     * @throws KvorumException INVALID_REQUEST when it is no array
      */
     public ArrayItems(String what, byte[] json) {
         this.what = what;
         this.json = json;
-        this.parser = JsonShape.byteParser(what, json);
+        int first = PlainDocument.spaceEnd(json, 0);
+        if (has(first, '[')) {
+            at = first + 1;
+        } else {
+            beginParser();
+        }
+    }
+
+    private boolean has(int place, char expected) {
+        return place < json.length && json[place] == expected;
+    }
+
+    private void beginParser() {
+        parser = JsonShape.byteParser(what, json);
         if (next() != JsonToken.START_ARRAY) {
             throw refused(" is not a JSON array; expected [{\"key\": \"…\", \"value\": \"…\"}, …]");
         }
@@ -39,9 +56,33 @@ public final class ArrayItems {
      * Checks about so many bytes more: a large body would hold up others for too long.
      *
      * @return whether that was the rest
-     * @throws KvorumException INVALID_REQUEST when they are no valid JSON
+     * @throws KvorumException INVALID_REQUEST when they are no valid JSON in UTF-8
      */
     public boolean check(int bytes) {
+        boolean isWhole = parser == null ? checkPlain(bytes) : parse(bytes);
+        if (isWhole) {
+            at = ByteScan.indexOf(json, 0, json.length, (byte) '[') + 1;
+        }
+        return isWhole;
+    }
+
+    private boolean checkPlain(int bytes) {
+        long stop = (long) at + bytes;
+        while (at < stop) {
+            int end = PlainDocument.spaceEnd(json, PlainDocument.end(json, PlainDocument.spaceEnd(json, at)));
+            if (has(end, ']') && PlainDocument.spaceEnd(json, end + 1) == json.length) {
+                return true;
+            }
+            if (!has(end, ',')) {
+                beginParser();
+                return parse(bytes);
+            }
+            at = end + 1;
+        }
+        return false;
+    }
+
+    private boolean parse(int bytes) {
         long end = parser.currentLocation().getByteOffset() + bytes;
         while (depth > 0 && (end > json.length || parser.currentLocation().getByteOffset() < end)) {
             JsonToken token = next();
@@ -56,7 +97,6 @@ public final class ArrayItems {
                     + place.getColumnNr() + ")");
         }
         close();
-        at = ByteScan.indexOf(json, 0, json.length, (byte) '[') + 1;
         return true;
     }
 

@@ -265,7 +265,7 @@ class BatchingTest {
     void calls_leave_in_their_order_and_a_batch_has_each_key_once_and_no_large_value() {
         hold();
         List.of("a", "b", "a", "c").forEach(key -> client.put(key, "1"));
-        client.put("large", "x".repeat(10_000));
+        client.put("large", "x".repeat(20_000));
         client.put("d", "1");
         HttpServerRequest batch = release();
         assertThat(keys(batch)).containsExactly("a", "b");

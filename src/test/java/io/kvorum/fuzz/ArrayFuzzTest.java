@@ -40,6 +40,8 @@ class ArrayFuzzTest {
             corpus.add(array.encodePrettily().getBytes(UTF_8));
         }
         corpus.add(" [ 1 , [ ], {\"a\":[\"\\\\\",\"\\\"]\"]} , null,\"ä,\" ] ".getBytes(UTF_8));
+        // Only the parser takes the last item.
+        corpus.add(("[" + "1,".repeat(99) + "[".repeat(70) + "]".repeat(70) + "]").getBytes(UTF_8));
         return corpus;
     }
 
