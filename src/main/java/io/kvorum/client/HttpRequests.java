@@ -6,6 +6,7 @@ import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestField.Place;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.ValueJson;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.version.PlainJson;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
@@ -98,6 +99,6 @@ final class HttpRequests {
             json.putMember(option.getKey(), option.getValue());
         }
         json.put('}');
-        return Buffer.buffer(json.length()).appendBytes(json.bytes(), 0, json.length());
+        return VertxNetty.wrap(json.bytes(), 0, json.length());
     }
 }

@@ -22,6 +22,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -56,6 +57,12 @@ final class HttpTransport {
      * connection that is just being closed and its outcome would be unknown for no good reason.
      */
     private static final int KEEP_ALIVE_SECONDS = 20;
+
+    /** What one read from a socket yields at most. Vert.x would cut it into eight pieces, and handle each by itself. */
+    private static final int CHUNK_BYTES = 64 * 1024;
+
+    /** Room for more of an answer than this is made only as it arrives. */
+    private static final int MOST_RESERVED_BYTES = 4 << 20;
 
     /** Watches and long polls at one endpoint. Each holds a connection of its own. */
     private static final int MOST_LONG_REQUESTS = 10_000;
@@ -127,7 +134,7 @@ final class HttpTransport {
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
         this.names = new FreshNames(vertx);
         AddressCache addresses = new AddressCache(vertx, names, HttpTransport::nanoTime);
-        this.http = client(settings, options.connections());
+        this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
         this.connector = new Connector(http, addresses);
         this.longHttp = client(settings, MOST_LONG_REQUESTS);
         this.longConnector = new Connector(longHttp, addresses);
@@ -341,7 +348,9 @@ final class HttpTransport {
     /** Reads an answer to its end, within this client's limit. */
     Future<HttpCall.Answer> wholeAnswer(HttpClientResponse response, String requestId) {
         Promise<HttpCall.Answer> whole = Promise.promise();
-        Buffer body = Buffer.buffer();
+        // The decoder refuses a length that is no number.
+        String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
+        Buffer body = Buffer.buffer(declared == null ? 0 : (int) Math.min(Long.parseLong(declared.strip()), MOST_RESERVED_BYTES));
         response.exceptionHandler(whole::tryFail);
         response.handler(chunk -> {
             if (body.length() + (long) chunk.length() > options.maxAnswerBytes()) {

@@ -4,9 +4,9 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.BodyMemory;
 import io.kvorum.http.server.ResetOnClose;
 import io.kvorum.port.Scheduler;
+import io.kvorum.runtime.VertxNetty;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -33,7 +33,7 @@ final class BodyStream {
      *
      * @param memory null when whoever makes the pieces bounds their memory
      * @param surely whether the answer tells of writes, which are done: then it needs no leave to take memory
-     * @param rest yields piece after piece, null after the last
+     * @param rest yields piece after piece, null after the last; none is modified afterwards
      */
     BodyStream(
             HttpServerRequest request,
@@ -70,7 +70,7 @@ final class BodyStream {
             sent.fail(refused);
             return;
         }
-        response.write(Buffer.buffer(piece)).onComplete(written -> {
+        response.write(VertxNetty.wrap(piece, 0, piece.length)).onComplete(written -> {
             if (memory != null) {
                 memory.giveBack(piece.length);
             }

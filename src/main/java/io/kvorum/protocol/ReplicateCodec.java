@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.ByteScan;
 import io.kvorum.request.RequestRules;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -23,6 +24,10 @@ import java.util.Map;
  */
 public final class ReplicateCodec {
     private static final byte[] OK = "{\"ok\":true}\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NEWLINE = {'\n'};
+
+    /** Lines that are longer on average are not copied for each peer. Shorter ones cost less to copy than to keep apart. */
+    private static final int COPIED_BYTES = 4 * 1024;
 
     private ReplicateCodec() {}
 
@@ -31,6 +36,14 @@ public final class ReplicateCodec {
         int length = 0;
         for (Record record : records) {
             length += record.line().length + 1;
+        }
+        if (length > (long) COPIED_BYTES * records.size()) {
+            List<byte[]> parts = new ArrayList<>(2 * records.size());
+            for (Record record : records) {
+                parts.add(record.line());
+                parts.add(NEWLINE);
+            }
+            return VertxNetty.wrap(parts);
         }
         Buffer body = Buffer.buffer(length);
         for (Record record : records) {

@@ -12,6 +12,7 @@ import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
+import java.util.List;
 
 /** The Netty objects behind those of Vert.x. Only its internal API exposes them, and any release may change that. */
 public final class VertxNetty {
@@ -33,5 +34,10 @@ public final class VertxNetty {
     /** A buffer that shares the bytes instead of copying them, so they must not change afterwards. */
     public static Buffer wrap(byte[] bytes, int offset, int length) {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, offset, length));
+    }
+
+    /** The same for several arrays in a row. */
+    public static Buffer wrap(List<byte[]> parts) {
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(byte[][]::new)));
     }
 }

@@ -4,13 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicateCodecTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100_000})
+    void a_request_has_one_record_a_line_whatever_their_size(int bytes) {
+        Record first = Versions.first("a", "node1@1", 1, "x".repeat(bytes));
+        Record second = Versions.first("b", "node1@1", 2, "y");
+
+        assertThat(ReplicateCodec.encodeRequest(List.of(first, second)).toString())
+                .isEqualTo(Buffer.buffer(first.line()) + "\n" + Buffer.buffer(second.line()) + "\n");
+    }
+
     @Test
     void a_store_succeeds_or_is_definitely_refused_only_by_the_exact_line() {
         assertThat(stored("{\"ok\":true}")).isNull();
