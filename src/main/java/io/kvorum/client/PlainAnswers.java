@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Reads the usual answer to a get, a put or a list without a JSON parser: one value for a key, and the members in a node's order. A
+ * Reads the usual answer to a get, a put or a list, and the usual event, without a JSON parser: one value for a key, and the members in a node's order. A
  * parser with its maps took a quarter of a batching client's time. Anything else, good or bad, is left to {@link Answers}.
  */
 final class PlainAnswers {
@@ -47,7 +47,6 @@ final class PlainAnswers {
     private static final int MOST_KNOWN = 256;
     private static final int LONGEST_KNOWN = 1_024;
 
-    private final HttpCall.Answer answer;
     private final byte[] json;
     private final TextReader texts = new TextReader();
     private int at;
@@ -61,14 +60,13 @@ final class PlainAnswers {
     private String etag;
     private Replicas replicas;
 
-    private PlainAnswers(HttpCall.Answer answer) {
-        this.answer = answer;
-        this.json = answer.body().getBytes();
+    private PlainAnswers(byte[] json) {
+        this.json = json;
     }
 
     /** Null unless it is a plain answer about this key. */
     static GetResult getOrNull(String key, HttpCall.Answer answer) {
-        PlainAnswers plain = new PlainAnswers(answer);
+        PlainAnswers plain = new PlainAnswers(answer.body().getBytes());
         return plain.read(key) && plain.value != null
                 ? new GetResult(
                         key,
@@ -77,13 +75,13 @@ final class PlainAnswers {
                         plain.timestamp,
                         plain.context,
                         plain.replicas,
-                        plain.whole())
+                        plain.whole(answer))
                 : null;
     }
 
     /** Null unless it is a plain answer about this key. */
     static PutResult putOrNull(String key, HttpCall.Answer answer) {
-        PlainAnswers plain = new PlainAnswers(answer);
+        PlainAnswers plain = new PlainAnswers(answer.body().getBytes());
         return plain.read(key)
                 ? new PutResult(
                         key,
@@ -92,27 +90,38 @@ final class PlainAnswers {
                         plain.context,
                         plain.replicas,
                         plain.siblings(),
-                        plain.whole())
+                        plain.whole(answer))
                 : null;
     }
 
     /** Null unless it is a plain page. */
     static KeyPage pageOrNull(HttpCall.Answer answer) {
         try {
-            return new PlainAnswers(answer).page();
+            return new PlainAnswers(answer.body().getBytes()).page(answer.partial());
         } catch (RuntimeException notPlain) {
             return null;
         }
     }
 
-    private KeyPage page() {
+    /** Null unless it is the plain data of an event {@code put}. */
+    static KeyEntry entryOrNull(byte[] json) {
+        PlainAnswers plain = new PlainAnswers(json);
+        try {
+            KeyEntry entry = plain.entry();
+            return plain.at == json.length ? entry : null;
+        } catch (RuntimeException notPlain) {
+            return null;
+        }
+    }
+
+    private KeyPage page(boolean partial) {
         require(take(KEYS));
         List<KeyEntry> entries = items(this::entry);
         List<String> prefixes = take(PREFIXES) ? items(this::text) : List.of();
         String next = take(NEXT) ? text() : null;
         boolean incomplete = take(INCOMPLETE);
         require(at == lastBrace());
-        return new KeyPage(entries, next, answer.partial(), prefixes, incomplete);
+        return new KeyPage(entries, next, partial, prefixes, incomplete);
     }
 
     /** The items of an array whose opening bracket was taken. */
@@ -132,10 +141,11 @@ final class PlainAnswers {
         require(take(BYTES));
         long bytes = number();
         readValue();
+        etag = take(ETAG) ? text() : null;
         require(take('}'));
         // A copy, so that an entry which is kept does not keep its whole page.
         byte[] spelt = Arrays.copyOfRange(json, from, at);
-        LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", spelt), null, expires);
+        LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", spelt), etag, expires);
         Instant end = expires == null ? null : Instant.parse(expires);
         return new KeyEntry(key, timestamp, bytes, contentType, end, siblings(), new JsonObject(whole));
     }
@@ -144,7 +154,7 @@ final class PlainAnswers {
         return value == null ? List.of() : List.of(new SiblingView(value, timestamp, Optional.empty()));
     }
 
-    private JsonObject whole() {
+    private JsonObject whole(HttpCall.Answer answer) {
         String inHeader = Conditions.etagOf(answer.etag());
         return new JsonObject(new LazyAnswer(answer::tagged, inHeader != null ? inHeader : etag, expires));
     }

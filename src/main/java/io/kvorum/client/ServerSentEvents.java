@@ -1,6 +1,5 @@
 package io.kvorum.client;
 
-import io.kvorum.bus.JsonObjects;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -28,8 +27,9 @@ final class ServerSentEvents {
      */
     void add(Buffer piece, Consumer<WatchEvent> events) {
         int from = 0;
-        for (int at = 0; at < piece.length(); at++) {
-            byte b = piece.getByte(at);
+        byte[] bytes = piece.getBytes();
+        for (int at = 0; at < bytes.length; at++) {
+            byte b = bytes[at];
             if (b == '\n' && afterReturn) {
                 from = at + 1;
             } else if (b == '\n' || b == '\r') {
@@ -77,8 +77,7 @@ final class ServerSentEvents {
 
     private void endEvent(Consumer<WatchEvent> events) {
         if (data != null && !name.isEmpty()) {
-            WatchEvent event =
-                    WatchAnswers.event(name, JsonObjects.read("The event", data.getBytes()), id, Documents.spelt(data));
+            WatchEvent event = WatchAnswers.event(name, data, id);
             if (event != null) {
                 events.accept(event);
             }

@@ -1,11 +1,20 @@
 package io.kvorum.client;
 
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /** Turns what nodes send to a watch into events and failures, the same for every transport. */
 final class WatchAnswers {
     private WatchAnswers() {}
+
+    /** As {@link #event(String, JsonObject, String, Documents)}, for data that came as bytes. */
+    static WatchEvent event(String name, Buffer data, String id) {
+        byte[] json = data.getBytes();
+        KeyEntry plain = name.equals("put") ? PlainAnswers.entryOrNull(json) : null;
+        return plain != null ? put(plain) : event(name, JsonObjects.read("The event", json), id, Documents.spelt(data));
+    }
 
     /**
      * @param id null when none came with the event
@@ -14,7 +23,7 @@ final class WatchAnswers {
      */
     static WatchEvent event(String name, JsonObject data, String id, Documents documents) {
         return switch (name) {
-            case "put" -> new WatchEvent(WatchEvent.Type.PUT, key(data), Answers.entry(data, documents), null, null);
+            case "put" -> put(Answers.entry(data, documents));
             case "delete" -> new WatchEvent(WatchEvent.Type.DELETE, key(data), null, null, null);
             case "expire" -> new WatchEvent(WatchEvent.Type.EXPIRE, key(data), null, checked(id), null);
             case "resync" -> new WatchEvent(WatchEvent.Type.RESYNC, null, null, checked(id), null);
@@ -26,6 +35,10 @@ final class WatchAnswers {
                         : passing("An error event is not a Kvorum event", null);
             default -> null;
         };
+    }
+
+    private static WatchEvent put(KeyEntry entry) {
+        return new WatchEvent(WatchEvent.Type.PUT, entry.key(), entry, null, null);
     }
 
     static WatchEvent stale(KvClientException problem) {

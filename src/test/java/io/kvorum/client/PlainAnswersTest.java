@@ -9,6 +9,7 @@ import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListJson;
 import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.WatchJson;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
@@ -21,6 +22,7 @@ import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,26 @@ class PlainAnswersTest {
                 assertThat(page.entries()).noneMatch(KeyEntry::isPrefix);
                 assertThat(page).isEqualTo(parsed);
                 assertThat(spelt(page)).isEqualTo(spelt(parsed));
+            }
+        });
+    }
+
+    @Test
+    void an_event_of_a_single_value_is_plain_and_a_damaged_one_means_the_same_to_the_parser_or_is_left_to_it() {
+        Seeds.forEach(3_000, (random, number) -> {
+            ListEntry put = ListEntry.of(RandomRecords.key(random), holding(anyValue(random)), random.nextBoolean());
+            byte[] line = WatchJson.of(new io.kvorum.request.WatchEvent.Put(put, "node1@1:1")).data();
+            byte[] data = Arrays.copyOf(line, line.length - 1);
+            assertThat(PlainAnswers.entryOrNull(data).etag()).isEqualTo("node1@1:1");
+            for (int i = random.nextInt(3); i > 0; i--) {
+                data[random.nextInt(data.length)] = DAMAGE[random.nextInt(DAMAGE.length)];
+            }
+            KeyEntry entry = PlainAnswers.entryOrNull(data);
+            if (entry != null) {
+                HttpCall.Answer answer = answer(data, null);
+                KeyEntry parsed = Answers.entry(answer.json(), Documents.spelt(answer.body()));
+                assertThat(entry).isEqualTo(parsed);
+                assertThat(entry.etag()).isEqualTo(parsed.etag());
             }
         });
     }
