@@ -253,14 +253,14 @@ final class Answers {
         return documents.next(found);
     }
 
-    private static Map<String, Long> clock(JsonObject answer) {
+    static Map<String, Long> clock(JsonObject answer) {
         Map<String, Long> clock = new LinkedHashMap<>();
         JsonObject json = answer.getJsonObject("clock", new JsonObject());
         json.fieldNames().forEach(actor -> clock.put(actor, json.getLong(actor)));
         return clock;
     }
 
-    private static Replicas replicas(JsonObject answer) {
+    static Replicas replicas(JsonObject answer) {
         JsonObject json = answer.getJsonObject("replicas");
         return json == null ? null : Replicas.parse(json);
     }
@@ -274,7 +274,7 @@ final class Answers {
     }
 
     /** The member's text, null when absent. {@code JsonObject.getString} would make texts of anything. */
-    private static String text(JsonObject json, String member) {
+    static String text(JsonObject json, String member) {
         return (String) json.getValue(member);
     }
 }

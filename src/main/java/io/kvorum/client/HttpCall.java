@@ -3,10 +3,12 @@ package io.kvorum.client;
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.json.LineItems;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.RequestFields;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -103,16 +105,24 @@ record HttpCall<T>(
      *
      * @param etag the header as it came; null when there is none
      * @param partial whether the caller's rights narrowed a list
+     * @param detached whether the body has the {@link DetachedForm}
      */
-    record Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
+    record Answer(int status, Buffer body, String requestId, String etag, boolean partial, boolean detached) {
+        /** An answer in any other form. */
+        Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
+            this(status, body, requestId, etag, partial, false);
+        }
+
         /** @param requestId the one that was sent */
         static Answer of(int status, MultiMap headers, Buffer body, String requestId) {
+            String type = headers.get(HttpHeaders.CONTENT_TYPE);
             return new Answer(
                     status,
                     body,
                     HttpTransport.requestId(headers, requestId),
                     headers.get("ETag"),
-                    "true".equals(headers.get(Answers.NARROWED_BY_RIGHTS)));
+                    "true".equals(headers.get(Answers.NARROWED_BY_RIGHTS)),
+                    type != null && type.startsWith(DetachedForm.TYPE));
         }
 
         /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */

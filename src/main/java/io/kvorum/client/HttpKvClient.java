@@ -43,6 +43,9 @@ final class HttpKvClient extends AbstractKvClient {
     private static GetResult readAnswer(KvRequest request, HttpCall.Answer answer) {
         String key = request.key();
         boolean write = request.operation().isWrite();
+        if (answer.status() == 200 && answer.detached()) {
+            return DetachedAnswers.get(key, answer);
+        }
         GetResult plain = answer.status() == 200 ? PlainAnswers.getOrNull(key, answer) : null;
         if (plain != null) {
             return plain;

@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.json.Utf8;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestField.Place;
@@ -40,7 +41,7 @@ final class HttpRequests {
         JsonObject envelope = needsEnvelope(value, options) ? new JsonObject() : null;
         Map<String, String> query = new HashMap<>();
         Map<String, String> headers = new HashMap<>();
-        headers.put("Accept", JSON);
+        headers.put("Accept", operation == Operation.GET ? DetachedForm.ACCEPT : JSON);
         options.forEach((field, written) -> {
             String text = written.toString();
             if (field.isIn(Place.QUERY)) {

@@ -5,6 +5,7 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Attempt;
+import io.kvorum.request.Operation;
 import io.kvorum.request.retry.WriteIds;
 import io.kvorum.runtime.FreshNames;
 import io.kvorum.runtime.SystemClock;
@@ -110,6 +111,7 @@ final class HttpTransport {
     private final Outboxes outboxes;
 
     private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
+    private final ReadSizes readSizes = new ReadSizes();
     /** For requests that run on the context of their caller. */
     private final Scheduler timers = new ContextTimers();
 
@@ -206,7 +208,9 @@ final class HttpTransport {
 
     /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
     <T> Future<T> sendOfKey(KvRequest request, Function<HttpCall.Answer, T> reader) {
-        boolean fitsBatch = batchContext != null && BatchItems.fits(request);
+        boolean fitsBatch = batchContext != null
+                && BatchItems.fits(request)
+                && !(request.operation() == Operation.GET && readSizes.areLarge());
         LazyCall<T> lazy =
                 fitsBatch ? HttpRequests.lazily(request, reader) : LazyCall.of(HttpRequests.of(request, reader));
         Payload<T> call = new SinglePayload<>(lazy, request, writeIds);
@@ -218,13 +222,16 @@ final class HttpTransport {
         }
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
-        Supplier<Future<T>> exchanged =
-                () -> new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, inBatches(request))
-                        .startInOutboxes(request, fitsBatch);
+        Supplier<Future<T>> exchanged = () -> {
+            List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
+            return new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
+                    .startInOutboxes(request, fitsBatch);
+        };
         // Inside of compose, so that the caller hears of whatever is thrown.
         batchContext.runOnContext(
                 v -> Future.succeededFuture().compose(now -> exchanged.get()).onComplete(result -> {
                     readRuns.saw(result.result());
+                    readSizes.saw(result.result());
                     caller.runOnContext(back -> told.handle(result));
                 }));
         return told.future();

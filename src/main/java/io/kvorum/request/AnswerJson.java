@@ -123,6 +123,21 @@ public final class AnswerJson {
         return end(json, context, etag, new Shown(answer.evidence(), ANSWERED));
     }
 
+    /** The line that precedes the key's only value in the {@link DetachedForm}. */
+    public static byte[] foundDetached(ReadAnswer answer, String context) {
+        Sibling only = onlyValue(answer.versioned());
+        PlainJson json = begin(answer.key(), 0);
+        json.putMember(DetachedForm.BYTES, only.value().bytes().length);
+        if (only.value().isJson()) {
+            json.putMember(DetachedForm.JSON, true);
+        }
+        ValueJson.putType(json, only.value().contentType());
+        putExpires(json, only.expiresMillis());
+        putClock(json, answer.versioned().context());
+        putTimestamp(json, only.timestamp());
+        return end(json, context, null, new Shown(answer.evidence(), ANSWERED));
+    }
+
     /**
      * A key without a value, as the event bus says it.
      *

@@ -18,7 +18,7 @@ public final class ValueJson {
     }
 
     /** In an answer, all that is valid UTF-8 is text. */
-    static void putInAnswer(PlainJson json, Value value) {
+    public static void putInAnswer(PlainJson json, Value value) {
         byte[] bytes = value.bytes();
         json.putComma();
         if (value.isJson()) {

@@ -5,6 +5,7 @@ import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -291,6 +292,31 @@ class BatchingTest {
                         .toList()
                         .toString());
         assertThat(keys(next())).hasSize(8);
+    }
+
+    private void read(int times, int bytes) {
+        for (int i = 0; i < times; i++) {
+            Future<GetResult> read = client.get("k");
+            HttpServerRequest request = next();
+            assertThat(request.getHeader("Accept")).isEqualTo(DetachedForm.ACCEPT);
+            request.response().end(JsonObject.of("key", "k", "value", "x".repeat(bytes)).encode());
+            await(read);
+        }
+    }
+
+    @Test
+    void reads_travel_alone_while_most_find_large_values() {
+        read(4, ReadSizes.LARGE_BYTES);
+        hold();
+        List<Future<GetResult>> reads = List.of(client.get("a"), client.get("b"));
+        assertThat(List.of(answer(release()), answer(next()))).containsExactly("GET /kv/a", "GET /kv/b");
+        await(Future.all(reads));
+
+        read(1, ReadSizes.LARGE_BYTES);
+        hold();
+        client.get("a");
+        client.get("b");
+        assertThat(keys(release())).containsExactly("a", "b");
     }
 
     @Test

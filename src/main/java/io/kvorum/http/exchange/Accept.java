@@ -2,6 +2,7 @@ package io.kvorum.http.exchange;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.regex.Pattern;
 public final class Accept {
     private static final Accept ANYTHING = new Accept(null);
     private static final Accept JSON = new Accept(List.of(new Range("application", "json", 1)));
+    private static final Accept JSON_OR_DETACHED =
+            new Accept(List.of(new Range("application", "json", 1), new Range("application", DetachedForm.SUBTYPE, 1)));
     private static final Pattern WEIGHT = Pattern.compile("(?=.*[0-9])[01]?(?:\\.[0-9]{0,9})?");
     private static final String ANY = "*";
 
@@ -47,6 +50,9 @@ public final class Accept {
         }
         if (header.equals(MediaType.JSON_NAME)) {
             return JSON;
+        }
+        if (header.equals(DetachedForm.ACCEPT)) {
+            return JSON_OR_DETACHED;
         }
         List<Range> ranges = new ArrayList<>();
         for (int from = 0, end; from < header.length(); from = end + 1) {
@@ -132,6 +138,12 @@ public final class Accept {
     /** Whether HTML is asked for by its name, not by a star. */
     public boolean namesHtml() {
         return ranges != null && names("text", "html") && quality("text/html") > 0;
+    }
+
+    /** Whether the {@link DetachedForm} is asked for by its name, not by a star. */
+    public boolean namesDetached() {
+        return this == JSON_OR_DETACHED
+                || (ranges != null && names("application", DetachedForm.SUBTYPE) && quality(DetachedForm.TYPE) > 0);
     }
 
     private boolean names(String type, String subtype) {

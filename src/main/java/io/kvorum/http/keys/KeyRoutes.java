@@ -16,6 +16,7 @@ import io.kvorum.http.exchange.RequestKeys;
 import io.kvorum.json.JsonFields;
 import io.kvorum.request.Addition;
 import io.kvorum.request.AnswerJson;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.ETags;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ReadAnswer;
@@ -33,6 +34,7 @@ import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
+import java.util.List;
 
 /** Reads and writes of one key: {@code /kv/:key}. */
 public final class KeyRoutes {
@@ -126,18 +128,27 @@ public final class KeyRoutes {
         }
         String raw = target.options().has(RequestFields.RAW)
                 ? RawForm.type(only.value())
-                : RawForm.typeOrNull(accept, only.value());
+                : accept.namesDetached() ? null : RawForm.typeOrNull(accept, only.value());
         String etag = ETags.of(only);
         ETagHeaders.put(exchange, etag);
         if (ETagHeaders.isKnownToReader(exchange, etag)) {
             return Answer.notModified();
         }
+        byte[] value = only.value().bytes();
         if (raw != null) {
-            exchange.putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
-            exchange.putHeader(SECURITY_POLICY, SANDBOX);
-            return Answer.of(200, raw, only.value().bytes());
+            return sandboxed(exchange, raw, List.of(value));
+        }
+        if (value.length >= DetachedForm.LEAST_BYTES && accept.namesDetached()) {
+            return sandboxed(exchange, DetachedForm.TYPE, List.of(AnswerJson.foundDetached(answer, context), value));
         }
         return Answer.json(AnswerJson.found(answer, context));
+    }
+
+    /** An answer that holds a value's bytes as they were stored. */
+    private static Answer sandboxed(Exchange exchange, String type, List<byte[]> parts) {
+        exchange.putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
+        exchange.putHeader(SECURITY_POLICY, SANDBOX);
+        return new Answer(200, type, parts);
     }
 
     /** Taken for the whole, a part would replace the value (RFC 9110, section 14.5). */

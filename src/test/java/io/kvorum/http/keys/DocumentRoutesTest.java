@@ -3,6 +3,7 @@ package io.kvorum.http.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.http.ApiFixture;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.RawHttp;
@@ -124,5 +125,27 @@ class DocumentRoutesTest {
         assertThat(api.sendBody("PUT", "/kv/k", "{\"value\":" + longest.replace("]", " ]") + "}")
                         .status())
                 .isEqualTo(413);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DetachedForm.ACCEPT, DetachedForm.TYPE + ",application/json"})
+    void a_large_value_follows_its_answer_for_a_client_that_names_that_form(String accept) {
+        String document = "[\n\"" + "x".repeat(DetachedForm.LEAST_BYTES) + "\"]";
+        held = Value.json(document);
+        String inJson = api.send("GET", "/kv/k", "Accept", "application/*").text();
+        RawHttp.Answer detached = api.send("GET", "/kv/k", "Accept", accept);
+
+        assertThat(detached.header("Content-Type")).isEqualTo("application/vnd.kvorum.detached");
+        assertThat(detached.header("Content-Security-Policy")).isEqualTo("sandbox");
+        assertThat(detached.text())
+                .isEqualTo(inJson.replace("\"value\":" + document, "\"bytes\":8197,\"json\":true") + document);
+        assertThat(api.send("GET", "/kv/k?raw", "Accept", accept).text()).isEqualTo(document);
+    }
+
+    @Test
+    void a_stored_value_cannot_pass_for_the_detached_form() {
+        held = new Value(new byte[] {'v'}, DetachedForm.TYPE);
+        assertThat(api.send("GET", "/kv/k", "Accept", DetachedForm.TYPE).header("Content-Type"))
+                .isEqualTo("application/json");
     }
 }
