@@ -357,7 +357,8 @@ final class HttpTransport {
         Promise<HttpCall.Answer> whole = Promise.promise();
         // The decoder refuses a length that is no number.
         String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
-        Buffer body = Buffer.buffer(declared == null ? 0 : (int) Math.min(Long.parseLong(declared.strip()), MOST_RESERVED_BYTES));
+        Buffer body = Buffer.buffer(
+                declared == null ? 0 : (int) Math.min(Long.parseLong(declared.strip()), MOST_RESERVED_BYTES));
         response.exceptionHandler(whole::tryFail);
         response.handler(chunk -> {
             if (body.length() + (long) chunk.length() > options.maxAnswerBytes()) {

@@ -90,7 +90,8 @@ public final class ByteScan {
         int at = from;
         while (at < to) {
             if (at - from >= 2 && at <= to - Long.BYTES) {
-                // A quote behind exactly one backslash is escaped. Longer rows of backslashes are rare, and counted below.
+                // A quote behind exactly one backslash is escaped. Longer rows of backslashes are rare, and counted
+                // below.
                 long escaped = matches(json, at - 1, BACKSLASHES) & ~matches(json, at - 2, BACKSLASHES);
                 long found = matches(json, at, QUOTES) & ~escaped;
                 if (found == 0) {

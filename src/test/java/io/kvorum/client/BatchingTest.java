@@ -299,7 +299,8 @@ class BatchingTest {
             Future<GetResult> read = client.get("k");
             HttpServerRequest request = next();
             assertThat(request.getHeader("Accept")).isEqualTo(DetachedForm.ACCEPT);
-            request.response().end(JsonObject.of("key", "k", "value", "x".repeat(bytes)).encode());
+            request.response()
+                    .end(JsonObject.of("key", "k", "value", "x".repeat(bytes)).encode());
             await(read);
         }
     }

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class DetachedAnswersTest {
     private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
-    private static final Versioned ENDING = Versions.ending("k", "node1@1", 1, "two\nlines", 1_000).versioned();
+    private static final Versioned ENDING =
+            Versions.ending("k", "node1@1", 1, "two\nlines", 1_000).versioned();
     private static final String ETAG = "\"node1@1:1\"";
 
     private static Buffer detached(ReadAnswer read) {
@@ -36,7 +37,8 @@ class DetachedAnswersTest {
 
     private static void assertAsInJson(String key, Versioned state) {
         ReadAnswer read = new ReadAnswer(key, state, EVIDENCE);
-        HttpCall.Answer json = new HttpCall.Answer(200, Buffer.buffer(AnswerJson.found(read, "context")), "id", ETAG, false);
+        HttpCall.Answer json =
+                new HttpCall.Answer(200, Buffer.buffer(AnswerJson.found(read, "context")), "id", ETAG, false);
         GetResult expected = Answers.get(json.tagged(), Documents.spelt(json.body()));
         GetResult result = get(key, detached(read));
 
@@ -53,7 +55,13 @@ class DetachedAnswersTest {
             Value value = Objects.requireNonNullElse(RandomRecords.value(random), Value.json("{\n\"é\": [1.50]}"));
             assertAsInJson(
                     RandomRecords.key(random),
-                    Versioned.empty().write(new Dot("node1@1", 1), HybridTimestamp.ofMillis(1), null, value, ConflictPolicy.LWW));
+                    Versioned.empty()
+                            .write(
+                                    new Dot("node1@1", 1),
+                                    HybridTimestamp.ofMillis(1),
+                                    null,
+                                    value,
+                                    ConflictPolicy.LWW));
         });
     }
 

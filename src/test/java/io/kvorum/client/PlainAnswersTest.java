@@ -144,7 +144,8 @@ class PlainAnswersTest {
     void an_event_of_a_single_value_is_plain_and_a_damaged_one_means_the_same_to_the_parser_or_is_left_to_it() {
         Seeds.forEach(3_000, (random, number) -> {
             ListEntry put = ListEntry.of(RandomRecords.key(random), holding(anyValue(random)), random.nextBoolean());
-            byte[] line = WatchJson.of(new io.kvorum.request.WatchEvent.Put(put, "node1@1:1")).data();
+            byte[] line = WatchJson.of(new io.kvorum.request.WatchEvent.Put(put, "node1@1:1"))
+                    .data();
             byte[] data = Arrays.copyOf(line, line.length - 1);
             assertThat(PlainAnswers.entryOrNull(data).etag()).isEqualTo("node1@1:1");
             for (int i = random.nextInt(3); i > 0; i--) {

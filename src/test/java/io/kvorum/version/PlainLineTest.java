@@ -282,7 +282,9 @@ class PlainLineTest {
         for (int i = 0; i < line.length; i++) {
             byte[] changed = line.clone();
             changed[i] ^= 1;
-            assertThat(new PlainLine().skim(changed, 0, line.length)).as("byte %s", i).isFalse();
+            assertThat(new PlainLine().skim(changed, 0, line.length))
+                    .as("byte %s", i)
+                    .isFalse();
             byte[] sealed = Checksum.seal(changed, line.length - Checksum.SUFFIX_LENGTH);
             if (i < valueFrom || i >= valueTo) {
                 assertThat(new PlainLine().skim(sealed, 0, line.length))
