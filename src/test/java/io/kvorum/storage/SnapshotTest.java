@@ -2,6 +2,7 @@ package io.kvorum.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -11,6 +12,7 @@ import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.Seeds;
+import io.kvorum.testing.Versions;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Value;
 import java.io.IOException;
@@ -47,6 +49,22 @@ class SnapshotTest {
         next.journal.checkAgainst(next.engine);
         assertThat(next.engine.lastCommit()).isEqualTo(rig.engine.lastCommit());
         assertThat(next.snapshot().skipped()).isTrue();
+    }
+
+    @Test
+    void a_new_snapshot_with_a_broken_record_fails_verification_although_its_checksums_match() throws IOException {
+        String record = new String(Versions.first("k", "node1@1", 7, "\"v\"").line(), UTF_8);
+        byte[] broken = record.replace("\"context\"", "\"contest\"").getBytes(UTF_8);
+        byte[] line = Checksum.seal(broken, broken.length - Checksum.SUFFIX_LENGTH);
+        SnapshotWriter writer =
+                SnapshotWriter.create(disk, new SnapshotWriter.Header(1, "node1", "kvorum", 1, 0, 5), 0);
+        writer.append(
+                ByteBuffer.allocate(line.length + 1).put(line).put((byte) '\n').flip(), 1);
+        writer.finish();
+
+        assertThatIOException()
+                .isThrownBy(() -> writer.verify(StorageRig.settings()))
+                .withMessageContaining("Not a record");
     }
 
     @Test
