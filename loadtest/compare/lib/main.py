@@ -8,6 +8,7 @@ import shlex
 import signal
 import subprocess
 import sys
+import textwrap
 import types
 from pathlib import Path
 
@@ -23,7 +24,6 @@ import own_clients
 import repair
 import security
 import sessions
-import sizes
 import spring
 import stall
 import startup
@@ -31,6 +31,8 @@ import throughput
 import turns
 import vertx_client
 import watch
+import ycsb
+import ycsb_rows
 from machine import Failure, Stage, describe
 from report import Results, progress
 from subjects import ALL
@@ -38,7 +40,7 @@ from subjects import ALL
 ROOT = Path(__file__).resolve().parents[3]
 MODES = {
     "compare": throughput,
-    "sizes": sizes,
+    "ycsb": ycsb,
     "stall": stall,
     "growth": growth,
     "turns": turns,
@@ -67,6 +69,7 @@ QUICK = {
     "growth_keys": [20_000, 100_000],
     "minutes": 1,
     "data_mib": 50,
+    "expiry_seconds": 1,
 }
 
 
@@ -80,6 +83,14 @@ def names(text, known=SUBJECTS):
 
 def ops(text: str) -> list[str]:
     return list(dict.fromkeys(names(text, own_clients.OPS)))
+
+
+def row_patterns(text: str) -> list[str]:
+    patterns = text.split(",")
+    unknown = [pattern for pattern in patterns if not ycsb_rows.matching([pattern])]
+    if unknown:
+        raise argparse.ArgumentTypeError(f"no row matches {', '.join(unknown)}; there are {', '.join(row.name for row in ycsb_rows.ROWS)}")
+    return patterns
 
 
 def jar_file(text):
@@ -113,28 +124,34 @@ def parser():
         + "\n".join(f"  {name:14}{module.__doc__.splitlines()[0]}" for name, module in MODES.items())
         + f"\n  {'all':14}All of them."
         + f"\n\nsubjects: {', '.join(SUBJECTS)}\n\n"
+        + textwrap.fill(f"rows of ycsb: {', '.join(row.name for row in ycsb_rows.ROWS)}", 120, break_on_hyphens=False)
+        + "\n\n"
         "Every option may also come from the environment: --value-bytes is COMPARE_VALUE_BYTES.",
     )
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, turns, own-clients, stall and cores measure (default: all they can)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall and cores measure (default: all they can; ycsb: kvorum-3,etcd-3)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
-    add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10)")
-    add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes (default: 30)")
-    add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3)")
+    add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3)")
+    add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
+    add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
     add("--starts", type=positive, metavar="N", help="of turns, builds, startup and security: no JVM compiles as the one before (default: 1)")
-    add("--keys", type=positive, metavar="N", help="how many there are (default: 100000)")
+    add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, engines and repair (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients and ycsb")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
-    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; growth: -Xmx4g; memory: none)")
+    add("--only", type=row_patterns, metavar="A,B", help="rows of ycsb, in which * matches any text (default: all)")
+    add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
+    add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
+    add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb: further JVM flags of Kvorum's nodes, but not of a baseline's")
+    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
     # What the shell script found or built.
@@ -144,6 +161,7 @@ def parser():
     add("--etcd", type=Path, help=argparse.SUPPRESS)
     add("--cassandra", type=Path, help=argparse.SUPPRESS)
     add("--spring", type=Path, help=argparse.SUPPRESS)
+    add("--ycsb", type=Path, help=argparse.SUPPRESS)
     add("--print-needs", action="store_true", help=argparse.SUPPRESS)
     return root
 
@@ -165,6 +183,9 @@ DEFAULTS = {
     "loops": [1, 3],
     "baseline": None,
     "ops": list(own_clients.OPS),
+    "only": ["*"],
+    "expiry_seconds": 120,
+    "node_flags": [],
     "java_opts": None,
     "out": ROOT / "target" / "compare",
     "data": None,
@@ -172,7 +193,7 @@ DEFAULTS = {
 
 
 def options_of(arguments):
-    """Flag over environment over --quick over default."""
+    """Flag over environment over --quick over default. Those of ycsb come before the general ones."""
     root = parser()
     flags = vars(root.parse_args(arguments))
     environment = []
@@ -181,7 +202,8 @@ def options_of(arguments):
         if text:
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
-    layers = (flags, from_environment, QUICK if flags["quick"] else {}, DEFAULTS)
+    quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
+    layers = (flags, from_environment, quick if flags["quick"] else {}, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
     options = types.SimpleNamespace(**{**flags, **merged})
     options.out = options.out.resolve()
@@ -189,11 +211,13 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "startup", "vertx-client", "heap", "own-clients"):
-        root.error(f"only builds, startup, vertx-client, heap and own-clients measure beside a --baseline, found {options.mode}")
-    if options.mode == "turns" and not turns.pairs_of(options):
-        root.error("turns measures pairs: name both stores of one, such as --subjects kvorum-3,etcd-3")
-    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS}.get(options.mode, ())
+    if options.baseline is not None and options.mode not in ("builds", "startup", "vertx-client", "heap", "own-clients", "ycsb"):
+        root.error(f"only builds, startup, vertx-client, heap, own-clients and ycsb measure beside a --baseline, found {options.mode}")
+    if (options.profile or options.node_flags or flags["only"]) and options.mode not in ("ycsb", "all"):
+        root.error(f"only ycsb takes --only, --profile and --node-flags, found {options.mode}")
+    if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
+        root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
+    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS, "ycsb": ycsb.SUBJECTS}.get(options.mode, ())
     measurable = [kind.name for kind in kinds]
     if measurable and not set(measurable) & set(options.subjects):
         root.error(f"{options.mode} measures {', '.join(measurable)}: name one of them among the --subjects")
@@ -205,10 +229,10 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    asked = chosen and options.mode in ("compare", "turns", "stall", "own-clients")
+    asked = chosen and options.mode in ("compare", "ycsb", "stall", "own-clients")
     etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
-    shop = ["spring"] if options.mode in ("spring", "all") else []
-    return etcd + shop + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "all") else [])
+    libraries = [mode for mode in ("spring", "ycsb") if options.mode in (mode, "all")]
+    return etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "all") else [])
 
 
 class Context:
@@ -268,9 +292,9 @@ class Context:
 
 def told(options):
     """The options as they go into the results."""
-    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "spring", "mode")
+    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "spring", "ycsb", "mode")
     return {
-        name: value if isinstance(value, (int, str, list)) or value is None else str(value)
+        name: value if isinstance(value, (int, float, str, list)) or value is None else str(value)
         for name, value in vars(options).items()
         if name not in hidden
     }

@@ -4,7 +4,7 @@ import contextlib
 import os
 import time
 import types
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import builds
@@ -35,20 +35,29 @@ def compilers_first(processes: Any) -> Iterator[None]:
 def settle(subject: Any, ops: tuple[str, ...], options: Any) -> None:
     """Sends all kinds of request until the compilers rest, for at most as long as other modes settle."""
     processes = processes_of(subject)
-    deadline = time.monotonic() + options.settle * subject.nodes * len(ops)
-    quiet = 0
+
+    def send_all() -> None:
+        for op in ops:
+            warm(subject, load_of(options, op, CALLS), options.warmup)
+
     with compilers_first(processes) if subject.load != "etcd" else contextlib.nullcontext():
-        while True:
-            with compiling(processes) as found:
-                for op in ops:
-                    warm(subject, load_of(options, op, CALLS), options.warmup)
-            progress(f"{subject.name}: compilers take {found['compiling_percent']:.0f}%")
-            quiet = quiet + 1 if found["compiling_percent"] < 100 * builds.COMPILING else 0
-            if quiet == QUIET_SLICES:
-                return
-            if time.monotonic() > deadline:
-                progress(f"{subject.name}: the compilers do not rest yet, so its figures are too low: raise --settle")
-                return
+        until_compilers_rest(subject.name, processes, send_all, options.settle * subject.nodes * len(ops))
+
+
+def until_compilers_rest(name: str, processes: Any, load: Callable[[], None], most_seconds: float) -> None:
+    """Repeats a slice of load."""
+    deadline = time.monotonic() + most_seconds
+    quiet = 0
+    while True:
+        with compiling(processes) as found:
+            load()
+        progress(f"{name}: compilers take {found['compiling_percent']:.0f}%")
+        quiet = quiet + 1 if found["compiling_percent"] < 100 * builds.COMPILING else 0
+        if quiet == QUIET_SLICES:
+            return
+        if time.monotonic() > deadline:
+            progress(f"{name}: the compilers do not rest yet, so its figures are too low: raise --settle")
+            return
 
 
 @contextlib.contextmanager

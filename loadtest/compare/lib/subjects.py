@@ -164,6 +164,7 @@ class Redis(Subject):
 class Etcd(Subject):
     load = "etcd"
     quota = 8 << 30
+    compacted = 1
 
     def start(self):
         ports = free_ports(2 * self.nodes)
@@ -198,6 +199,13 @@ class Etcd(Subject):
 
         self.await_answer(self.servers[index], transferred)
 
+    def compact(self):
+        """Drops all but the current version of each key, and returns when their room is free."""
+        revision = int(post(f"{self.url}/v3/maintenance/status", {})["header"]["revision"])
+        if revision > self.compacted:
+            post(f"{self.url}/v3/kv/compaction", {"revision": revision, "physical": True}, seconds=START_SECONDS)
+            self.compacted = revision
+
     @staticmethod
     def leads(client):
         status = post(f"{client}/v3/maintenance/status", {})
@@ -227,9 +235,10 @@ class Etcd3(Etcd):
 
 class Kvorum(Subject):
     """`settings` go on each node's command line after everything else; with a `prefix` for its directories it can stand
-    beside another one, whose nodes have the same ids. A `jar` is run instead of the one that is measured."""
+    beside another one, whose nodes have the same ids. A `jar` is run instead of the one that is measured, and `flags` go to its JVM."""
 
     settings = ()
+    flags = ()
     prefix = ""
     jar = None
 
@@ -257,7 +266,7 @@ class Kvorum(Subject):
     def command(self, index):
         directory = self.stage.root / self.directory(index)
         jar, archive = self.build()
-        command = java(self.options)
+        command = [*java(self.options), *self.flags]
         if archive is not None and archive.exists():
             command += [f"-XX:SharedArchiveFile={archive}"]
         command += ["-jar", jar, "server", "--id", self.node(index)]

@@ -1,33 +1,24 @@
-"""Kvorum and another store up at once and measured in turns: ratios that a changing machine cannot bend."""
+"""One node of Kvorum and of Redis up at once and measured in turns: ratios that a changing machine cannot bend."""
 
 import statistics
 
 from fill import fill
 from measure import load_of, measure_once, median, settle
 from report import progress, table
-from subjects import Etcd3, Kvorum1, Kvorum3, Redis
+from subjects import Kvorum1, Redis
 
-PAIRS = ((Kvorum3, Etcd3), (Kvorum1, Redis))
+PAIR = (Kvorum1, Redis)
 OPS = ("PUT", "GET")
-
-
-def pairs_of(options):
-    """The pairs whose stores are among the subjects."""
-    return [kinds for kinds in PAIRS if all(kind.name in options.subjects for kind in kinds)]
 
 
 def run(context):
     options = context.options
-    cells = []
-    for kinds in pairs_of(options):
-        rounds = {}
-        for _ in range(options.starts):
-            with context.started_together(kinds) as pair:
-                measure(pair, options, rounds)
-            names = [kind.name for kind in kinds]
-            of_pair = [cell_of(names, load, measured) for load, measured in rounds.items()]
-            context.save({"cells": cells + of_pair})
-        cells += of_pair
+    rounds = {}
+    for _ in range(options.starts):
+        with context.started_together(PAIR) as pair:
+            measure(pair, options, rounds)
+        cells = [cell_of([kind.name for kind in PAIR], load, measured) for load, measured in rounds.items()]
+        context.save({"cells": cells})
     show(cells)
     show_cost(cells)
 

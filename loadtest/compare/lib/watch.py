@@ -1,4 +1,4 @@
-"""Watches and adds on three nodes: how soon a change is heard, and how fast one key counts."""
+"""Watches and adds on three nodes: how soon 10,000 followers have heard a change, and how fast one key counts."""
 
 import itertools
 import json
@@ -13,8 +13,8 @@ from turns import in_turns, show
 
 CONNECTIONS = 64
 # Followers of one prefix, and how many writes a round has with them.
-CROWDS = ((1, 300), (10_000, 7))
-QUICK_CROWDS = ((1, 20), (100, 3))
+CROWD = (10_000, 7)
+QUICK_CROWD = (100, 3)
 PREFIXES = itertools.count()
 
 
@@ -26,7 +26,7 @@ def run(context: Any) -> None:
         load = load_of(options, "ADD", CONNECTIONS)
         adds = in_turns(pair, (load, load), options)
         show([adds])
-        events = [events_in_turns(pair, *crowd, options.rounds) for crowd in (QUICK_CROWDS if options.quick else CROWDS)]
+        events = events_in_turns(pair, *(QUICK_CROWD if options.quick else CROWD), options.rounds)
         show_events(events)
     context.save({"adds": adds, "events": events})
 
@@ -51,13 +51,12 @@ def events_in_turns(pair: list[Any], followers: int, writes: int, rounds: int) -
     return {"followers": followers, "rounds": {subject.name: each[1:] for subject, each in zip(pair, measured, strict=True)}}
 
 
-def show_events(cells: list[dict[str, Any]]) -> None:
+def show_events(cell: dict[str, Any]) -> None:
     def median_ms(rounds: list[dict[str, int]], figure: str) -> float:
         return statistics.median(each[figure] for each in rounds) / 1000
 
     rows = [
         [name, cell["followers"], *(median_ms(rounds, figure) for figure in ("from_ack", "from_ack_max", "from_request"))]
-        for cell in cells
         for name, rounds in cell["rounds"].items()
     ]
     headers = ["store", "followers", "from acknowledgement, p50 ms", "longest", "from request, p50 ms"]

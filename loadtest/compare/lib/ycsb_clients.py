@@ -1,0 +1,109 @@
+"""The stores of the mode ycsb, each with the JVM that loads it through its own client."""
+
+import contextlib
+import signal
+import types
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import builds
+from client import JAVA, running
+from generators import answer_of, tell
+from machine import Window, run_client
+from own_clients import client_of
+from report import progress
+from settling import compiling
+from subjects import Etcd
+from ycsb_rows import Row
+
+SOURCES = Path(__file__).resolve().parents[1] / "ycsb"
+# This collector takes the least from the servers. The time of a compiler thread that ended would count as that of calls.
+CLIENT_FLAGS = ("-XX:+UseParallelGC", "-XX:-UseDynamicNumberOfCompilerThreads")
+# Before 0.5.0 a list could only begin after a key. Such a scan is as much work.
+VERSIONS_WITHOUT_FROM = ("0.1.", "0.2.", "0.3.", "0.4.")
+
+
+class Loaded:
+    """A store and the process that loads it."""
+
+    def __init__(self, store: Any, generator: Any) -> None:
+        self.store = store
+        self.name: str = store.name
+        self.generator = generator
+        self.processes = types.SimpleNamespace(servers=[*store.servers, generator])
+
+    def prepare(self, row: Row, keys: int) -> None:
+        sizes = {"callers": row.callers, "keys": row.keys(keys), "bytes": row.value_bytes}
+        tell(self.generator, "prepare", row=row.name, workload=row.workload, **sizes, **row.arguments)
+        answer_of(self.generator)
+
+    def run(self, row: Row, seconds: float) -> dict[str, Any]:
+        tell(self.generator, "run", row=row.name, millis=max(1, round(1000 * seconds)))
+        return dict(answer_of(self.generator))
+
+    def measure(self, row: Row, seconds: float, other_servers: list[Any]) -> dict[str, Any]:
+        """A round, with what a call cost and what else took the processors."""
+        before = self.working_seconds()
+        others = Window(other_servers)
+        with compiling(self.processes) as compilers:
+            figures = self.run(row, seconds)
+        for name, used in self.working_seconds().items():
+            figures[name] = 1e6 * (used - before[name]) / figures["calls"] if figures["calls"] else None
+        beside = others.close()
+        return {**figures, **compilers, "others_cpu": beside["cpu"], "stolen_percent": beside["stolen_percent"]}
+
+    def working_seconds(self) -> dict[str, float]:
+        """Processor time without the compilers, by the name of the figure that it goes into."""
+        sides = {"servers_us": self.store, "client_us": types.SimpleNamespace(servers=[self.generator])}
+        return {name: builds.all_seconds(side) - builds.compiling_seconds(side) for name, side in sides.items()}
+
+    def before_turn(self) -> None:
+        """etcd may have elected another leader than its client asks, and its history of large values would soon exceed its quota."""
+        if isinstance(self.store, Etcd):
+            if not self.store.leads(self.store.url):
+                self.store.make_leader(self.store.urls.index(self.store.url))
+            self.store.compact()
+
+    def freeze(self) -> None:
+        for server in self.store.servers:
+            server.signal(signal.SIGSTOP)
+
+    def thaw(self) -> None:
+        for server in self.store.servers:
+            server.signal(signal.SIGCONT)
+        self.store.await_ready()
+
+    @contextlib.contextmanager
+    def profiled(self, folder: Path, name: str) -> Iterator[None]:
+        """Flight recordings of Kvorum's first node and of its client."""
+        jvms = {} if isinstance(self.store, Etcd) else {"node1": self.store.servers[0].pid, "client": self.generator.pid}
+        folder.mkdir(parents=True, exist_ok=True)
+        for pid in jvms.values():
+            run_client(["jcmd", pid, "JFR.start", f"name={name}", "settings=profile"], 120)
+        yield
+        for role, pid in jvms.items():
+            file = folder / f"{name}.{self.name}.{role}.jfr"
+            run_client(["jcmd", pid, "JFR.stop", f"name={name}", f'filename="{file}"'], 120)
+            progress(f"recorded {file}")
+
+
+@contextlib.contextmanager
+def loaded(store: Any, flags: list[str]) -> Iterator[Loaded]:
+    """Compiles the workloads with the store's client, and runs them in a JVM with these flags."""
+    libraries = store.options.ycsb
+    if isinstance(store, Etcd):
+        main, arguments = "EtcdClient", [store.url]
+        client, sourcepath = libraries / "jetcd" / "*", str(SOURCES)
+    else:
+        urls = ",".join(store.url_of(i) for i in range(store.nodes))
+        main, arguments = "KvorumClient", [urls, "after" if store.version().startswith(VERSIONS_WITHOUT_FROM) else "from"]
+        client, sources = client_of(store)
+        sourcepath = f"{SOURCES}:{sources}"
+    progress(f"compiling the client of {store.name}")
+    classes = store.stage.directory(f"{store.name}-client")
+    classpath = f"{classes}:{client}:{libraries / 'core' / '*'}"
+    javac = ["javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-encoding", "UTF-8", "-d", classes]
+    run_client([*javac, "-cp", classpath, "-sourcepath", sourcepath, SOURCES / f"{main}.java"], 300)
+    with running([*JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main, *arguments]) as generator:
+        yield Loaded(store, generator)

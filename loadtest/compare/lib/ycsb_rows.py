@@ -1,0 +1,66 @@
+"""The rows of the mode ycsb, in the order in which they run. ycsb/Workloads.java takes their arguments."""
+
+import dataclasses
+import fnmatch
+
+CALLERS = 64
+# A table of YCSB has records of about this size. Larger values get so few keys that they take as much room.
+RECORD_BYTES = 1000
+FEWEST_KEYS = 8
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    name: str
+    workload: str
+    callers: int
+    arguments: dict[str, object] = dataclasses.field(default_factory=dict)
+    # What the ratio compares: per_second, p50_ms or p99_ms.
+    figure: str = "per_second"
+    value_bytes: int = RECORD_BYTES
+    # Whether the row leaves work behind that would fall into the turn of another store.
+    alone: bool = False
+
+    def keys(self, most: int) -> int:
+        return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
+
+
+def core(name: str, table: str, **properties: object) -> Row:
+    """A workload that inserts or compares has a table of its own, because it changes what the others would find."""
+    return Row(name, "ycsb", CALLERS, {f"ycsb.{key}": value for key, value in {"table": table, **properties}.items()})
+
+
+def put_and_get(name: str, kind: str, value_bytes: int, callers: int = CALLERS, figure: str = "per_second") -> list[Row]:
+    return [Row(f"{op}-{name}", op, callers, {"kind": kind}, figure, value_bytes) for op in ("put", "get")]
+
+
+def steady(name: str, large_rate: int) -> Row:
+    return Row(name, "steady", CALLERS, {"kind": "ASCII", "rate": 400, "large_rate": large_rate}, "p99_ms", 100)
+
+
+ROWS = (
+    core("a", "usertable", readproportion=0.5, updateproportion=0.5),
+    core("b", "usertable", readproportion=0.95, updateproportion=0.05),
+    core("c", "usertable", readproportion=1),
+    core("d", "latest", readproportion=0.95, insertproportion=0.05, requestdistribution="latest"),
+    core("e", "scanned", scanproportion=0.95, insertproportion=0.05),
+    core("f", "usertable", readproportion=0.5, readmodifywriteproportion=0.5),
+    core("a-cas", "compared", readproportion=0.5, updateproportion=0.5, writeallfields="false"),
+    *put_and_get("100b", "ASCII", 100),
+    *put_and_get("single", "ASCII", 100, callers=1, figure="p50_ms"),
+    Row("cas-single", "cas", 1, {"ttl": 0}, "p50_ms"),
+    Row("watch-single", "watch", 1, figure="p50_ms"),
+    steady("steady", large_rate=0),
+    steady("steady-beside-1mb", large_rate=5),
+    *put_and_get("1kb-json", "JSON", 1000),
+    *put_and_get("10kb-binary", "BINARY", 10_000),
+    *put_and_get("10kb-unicode", "UNICODE", 10_000),
+    # Many large values at once would only queue for the same processors.
+    *put_and_get("100kb-json", "JSON", 100_000, callers=16),
+    *put_and_get("1mb-binary", "BINARY", 1_000_000, callers=4),
+    Row("expiring", "cas", CALLERS, {"ttl": 5}, alone=True),
+)
+
+
+def matching(patterns: list[str]) -> list[Row]:
+    return [row for row in ROWS if any(fnmatch.fnmatchcase(row.name, pattern) for pattern in patterns)]

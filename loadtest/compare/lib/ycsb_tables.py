@@ -1,0 +1,61 @@
+"""The tables of the mode ycsb. A ratio compares a store with the last one, and above 1 it favours that store."""
+
+from typing import Any
+
+from measure import median, spread
+from report import table
+
+FIGURES = {"per_second": "calls/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms"}
+COSTS = {
+    "servers_us": "servers' µs",
+    "client_us": "client's µs",
+    "compiling_percent": "compiling %",
+    "others_cpu": "other stores' CPU",
+    "stolen_percent": "stolen %",
+}
+
+
+def ratios(result: dict[str, Any], cell: dict[str, Any]) -> tuple[float | None, ...]:
+    """The median, the lowest and the highest of the rounds."""
+    figure, last = result["figure"], result["cells"][-1]
+    pairs = [] if cell is last else [(ours[figure], other[figure]) for ours, other in zip(cell["rounds"], last["rounds"], strict=True)]
+    rounds = [{"ratio": ours / other if figure == "per_second" else other / ours} for ours, other in pairs if ours and other]
+    return tuple(spread(rounds, "ratio"))
+
+
+def failed(rounds: list[dict[str, Any]]) -> int:
+    return sum(each["failed"] for each in rounds)
+
+
+def show_row(result: dict[str, Any]) -> None:
+    lines = [
+        [cell["subject"], *ratios(result, cell), *(median(cell["rounds"], name) for name in (*FIGURES, *COSTS)), failed(cell["rounds"])]
+        for cell in result["cells"]
+    ]
+    headers = ["store", "ratio", "lowest", "highest", *FIGURES.values(), *COSTS.values(), "failed"]
+    table(f"{result['row']}: medians of the rounds, ratios of {FIGURES[result['figure']]}", headers, lines)
+    for cell in result["cells"]:
+        for when, rounds in (("the warm-up", cell["warm_up"]), ("the rounds", cell["rounds"])):
+            if failed(rounds):
+                last = next(each["last_failure"] for each in reversed(rounds) if each["failed"])
+                print(f"{cell['subject']}: {failed(rounds)} calls failed in {when}, the last with {last!r}", flush=True)
+
+
+def show_all(results: list[dict[str, Any]]) -> None:
+    """A table for each store but the last, and its worst row."""
+    *names, last = (cell["subject"] for cell in results[0]["cells"])
+    for i, name in enumerate(names):
+        lines, medians = [], {}
+        for result in results:
+            ours, other = result["cells"][i], result["cells"][-1]
+            figures = [median(cell["rounds"], result["figure"]) for cell in (ours, other)]
+            ratio, *extremes = ratios(result, ours)
+            doubts = [median(ours["rounds"], "compiling_percent"), failed(ours["rounds"]), failed(other["rounds"])]
+            lines.append([result["row"], FIGURES[result["figure"]], *figures, ratio, *extremes, *doubts])
+            if ratio is not None:
+                medians[result["row"]] = ratio
+        headers = ["row", "figure", name, last, "ratio", "lowest", "highest", "compiling %", "failed", "other's"]
+        table(f"{name} beside {last}, each by its own client: a ratio above 1 favours {name}", headers, lines)
+        if medians:
+            worst = min(medians, key=medians.__getitem__)
+            print(f"\nThe worst row is {worst}, at {medians[worst]:.2f}.")

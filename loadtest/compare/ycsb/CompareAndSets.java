@@ -1,0 +1,37 @@
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One caller's conditional writes, none of which should fail: it creates a key, replaces it three times, and goes on to a new one. */
+final class CompareAndSets implements Round.Call {
+    private static final int WRITES_PER_KEY = 4;
+    private static final String TEXT = "x".repeat(100);
+    private static final AtomicLong KEYS = new AtomicLong();
+
+    private final StoreClient store;
+    private final Duration ttl;
+    private String key;
+    private String version;
+    private int writesLeft;
+
+    CompareAndSets(StoreClient store, Duration ttl) {
+        this.store = store;
+        this.ttl = ttl;
+    }
+
+    @Override
+    public void run() {
+        if (writesLeft == 0) {
+            key = "conditional/" + KEYS.incrementAndGet();
+            version = null;
+            writesLeft = WRITES_PER_KEY;
+        }
+        try {
+            version = store.compareAndSet(key, version, TEXT, ttl);
+            writesLeft--;
+        } catch (RuntimeException e) {
+            // The key's version is unknown now.
+            writesLeft = 0;
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.OptionsUtil;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** etcd through jetcd with all its defaults, which make reads linearizable. */
+public final class EtcdClient implements StoreClient {
+    private static final long LEASE_SHARED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Lease(long id, long grantedNanos) {}
+
+    private final Client client;
+    private final KV kv;
+    private final AtomicBoolean granting = new AtomicBoolean();
+    private volatile Lease lease;
+
+    private EtcdClient(String url) {
+        this.client = Client.builder().endpoints(url).build();
+        this.kv = client.getKVClient();
+    }
+
+    /** The one argument is the URL of the leader. */
+    public static void main(String[] args) {
+        Commands.serve(() -> new EtcdClient(args[0]));
+    }
+
+    @Override
+    public void putText(String key, String text) {
+        Round.await(kv.put(utf8(key), utf8(text)));
+    }
+
+    @Override
+    public void putJson(String key, String json) {
+        putText(key, json);
+    }
+
+    @Override
+    public void putBytes(String key, byte[] bytes) {
+        Round.await(kv.put(utf8(key), ByteSequence.from(bytes)));
+    }
+
+    @Override
+    public String getText(String key) {
+        return text(get(key));
+    }
+
+    @Override
+    public byte[] getBytes(String key) {
+        return get(key).getValue().getBytes();
+    }
+
+    private KeyValue get(String key) {
+        return Round.await(kv.get(utf8(key))).getKvs().get(0);
+    }
+
+    @Override
+    public List<String> scan(String prefix, String firstKey, int count) {
+        ByteSequence end = OptionsUtil.prefixEndOf(utf8(prefix));
+        GetOption page = GetOption.builder().withRange(end).withLimit(count).build();
+        return Round.await(kv.get(utf8(firstKey), page)).getKvs().stream().map(EtcdClient::text).toList();
+    }
+
+    /** jetcd has no such call. A transaction that loses returns the current value, which saves the next attempt its read. */
+    @Override
+    public void update(String key, UnaryOperator<String> change) {
+        long deadline = System.nanoTime() + Round.TIMEOUT.toNanos();
+        KeyValue current = get(key);
+        while (System.nanoTime() - deadline < 0) {
+            Txn attempt = putIfUnchanged(key, current.getModRevision(), change.apply(text(current)), PutOption.DEFAULT);
+            TxnResponse response = Round.await(attempt.Else(Op.get(utf8(key), GetOption.DEFAULT)).commit());
+            if (response.isSucceeded()) {
+                return;
+            }
+            current = response.getGetResponses().get(0).getKvs().get(0);
+        }
+        throw new IllegalStateException("every attempt of an update lost to another write");
+    }
+
+    @Override
+    public String compareAndSet(String key, String version, String text, Duration ttl) {
+        PutOption option = ttl.isZero() ? PutOption.DEFAULT : PutOption.builder().withLeaseId(sharedLease(ttl)).build();
+        long revision = version == null ? 0 : Long.parseLong(version);
+        TxnResponse response = Round.await(putIfUnchanged(key, revision, text, option).commit());
+        Round.require(response.isSucceeded(), "the condition does not hold");
+        return Long.toString(response.getHeader().getRevision());
+    }
+
+    private Txn putIfUnchanged(String key, long revision, String text, PutOption option) {
+        Cmp unchanged = new Cmp(utf8(key), Cmp.Op.EQUAL, CmpTarget.modRevision(revision));
+        return kv.txn().If(unchanged).Then(Op.put(utf8(key), utf8(text), option));
+    }
+
+    /** The writes of a second share a lease, which is etcd at its best. One caller gets the next while the others go on. */
+    private long sharedLease(Duration ttl) {
+        Lease last = lease;
+        long ageNanos = last == null ? Long.MAX_VALUE : System.nanoTime() - last.grantedNanos();
+        boolean usable = ageNanos < ttl.toNanos() / 2;
+        if (ageNanos < LEASE_SHARED_NANOS || (usable && granting.getAndSet(true))) {
+            return last.id();
+        }
+        try {
+            long id = Round.await(client.getLeaseClient().grant(ttl.toSeconds())).getID();
+            lease = new Lease(id, System.nanoTime());
+            return id;
+        } finally {
+            granting.set(false);
+        }
+    }
+
+    @Override
+    public AutoCloseable watch(String prefix, Consumer<String> listener) {
+        CompletableFuture<Void> created = new CompletableFuture<>();
+        WatchOption option = WatchOption.builder().isPrefix(true).withCreateNotify(true).build();
+        AutoCloseable watcher = client.getWatchClient().watch(utf8(prefix), option, response -> {
+            created.complete(null);
+            for (WatchEvent event : response.getEvents()) {
+                listener.accept(text(event.getKeyValue()));
+            }
+        });
+        Round.await(created);
+        return watcher;
+    }
+
+    private static ByteSequence utf8(String text) {
+        return ByteSequence.from(text, UTF_8);
+    }
+
+    private static String text(KeyValue found) {
+        return found.getValue().toString(UTF_8);
+    }
+}

@@ -1,0 +1,35 @@
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** What the workloads need of a store's own client. All threads share it. A call blocks for a limited time, and throws if it fails. */
+interface StoreClient {
+    void putText(String key, String text);
+
+    void putJson(String key, String json);
+
+    void putBytes(String key, byte[] bytes);
+
+    /** Reads text or JSON. A missing key is a failure. */
+    String getText(String key);
+
+    byte[] getBytes(String key);
+
+    /** Returns the values of so many keys with the prefix, beginning at the first key. */
+    List<String> scan(String prefix, String firstKey, int count);
+
+    /** Changes an existing JSON value atomically, however many others change it too. */
+    void update(String key, UnaryOperator<String> change);
+
+    /**
+     * Writes if the key has the given version, and returns the new one.
+     *
+     * @param version null if the key must be absent
+     * @param ttl zero for none
+     */
+    String compareAndSet(String key, String version, String text, Duration ttl);
+
+    /** The listener gets each text that is written under the prefix after this has returned. */
+    AutoCloseable watch(String prefix, Consumer<String> listener);
+}

@@ -1,0 +1,117 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Keys whose values have one kind and about one size. A key always gets the same value, so every read is checked. */
+final class Values {
+    enum Kind {
+        ASCII,
+        UNICODE,
+        JSON,
+        BINARY
+    }
+
+    /** Several, so that a read of the wrong key shows. */
+    private static final int DIFFERENT_VALUES = 8;
+
+    /** Characters of one to four bytes, and some that JSON escapes. */
+    private static final List<String> WORDS =
+            List.of("the", "\"quoted\"", "line\n", "Grüße", "crème", "mañana", "привет", "καλημέρα", "東京", "안녕", "🙂");
+
+    private final StoreClient store;
+    private final Kind kind;
+    private final String prefix;
+    private final int keys;
+    private final List<String> texts = new ArrayList<>();
+    private final List<byte[]> binaries = new ArrayList<>();
+
+    Values(StoreClient store, Kind kind, int bytes, int keys) {
+        this.store = store;
+        this.kind = kind;
+        this.prefix = kind.name().toLowerCase(Locale.ROOT) + bytes + "/";
+        this.keys = keys;
+        Random random = new Random(bytes);
+        for (int i = 0; i < DIFFERENT_VALUES; i++) {
+            switch (kind) {
+                case ASCII -> texts.add(letters(bytes, random));
+                case UNICODE -> texts.add(words(bytes, random));
+                case JSON -> texts.add(document(bytes, random));
+                case BINARY -> {
+                    binaries.add(new byte[bytes]);
+                    random.nextBytes(binaries.get(i));
+                }
+            }
+        }
+    }
+
+    String prefix() {
+        return prefix;
+    }
+
+    /** Writes every key once. */
+    Round load(int callers) {
+        AtomicInteger next = new AtomicInteger();
+        return new Round(Duration.ZERO).times(callers, keys, () -> put(next.getAndIncrement()));
+    }
+
+    void putAny() {
+        put(ThreadLocalRandom.current().nextInt(keys));
+    }
+
+    private void put(int number) {
+        switch (kind) {
+            case ASCII, UNICODE -> store.putText(prefix + number, texts.get(number % DIFFERENT_VALUES));
+            case JSON -> store.putJson(prefix + number, texts.get(number % DIFFERENT_VALUES));
+            case BINARY -> store.putBytes(prefix + number, binaries.get(number % DIFFERENT_VALUES));
+        }
+    }
+
+    void getAny() {
+        int number = ThreadLocalRandom.current().nextInt(keys);
+        boolean asWritten = kind == Kind.BINARY
+                ? Arrays.equals(store.getBytes(prefix + number), binaries.get(number % DIFFERENT_VALUES))
+                : store.getText(prefix + number).equals(texts.get(number % DIFFERENT_VALUES));
+        Round.require(asWritten, "a read returned another value than was written");
+    }
+
+    private static String letters(int bytes, Random random) {
+        StringBuilder text = new StringBuilder();
+        random.ints(bytes, 'a', 'z' + 1).forEach(text::appendCodePoint);
+        return text.toString();
+    }
+
+    private static String words(int bytes, Random random) {
+        StringJoiner text = new StringJoiner(" ");
+        int written = 0;
+        while (written < bytes) {
+            String word = WORDS.get(random.nextInt(WORDS.size()));
+            text.add(word);
+            written += word.getBytes(UTF_8).length + 1;
+        }
+        return text.toString();
+    }
+
+    /** Many short members, as an application's documents have. */
+    private static String document(int bytes, Random random) {
+        StringJoiner json = new StringJoiner(",", "{\"account\":\"" + letters(8, random) + "\",\"visits\":[", "]}");
+        while (json.length() < bytes) {
+            json.add(String.format(
+                    Locale.ROOT,
+                    "{\"page\":\"/%s\",\"at\":%d,\"seconds\":%d.5,\"mobile\":%b,\"tags\":[\"%s\"]}",
+                    letters(12, random),
+                    random.nextInt(Integer.MAX_VALUE),
+                    random.nextInt(300),
+                    random.nextBoolean(),
+                    letters(5, random)));
+        }
+        return json.toString();
+    }
+}

@@ -1,0 +1,113 @@
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+
+/** Makes the workloads that lib/ycsb_rows.py describes, and writes the keys that they read. */
+final class Workloads {
+    /** Arguments with this prefix are properties of YCSB. */
+    private static final String YCSB = "ycsb.";
+
+    private static final int LOAD_CALLERS = 32;
+    private static final int LOAD_ATTEMPTS = 5;
+    private static final int LARGE_BYTES = 1_000_000;
+    private static final int LARGE_KEYS = 8;
+    private static final int LARGE_CALLERS = 2;
+
+    interface Workload {
+        /** Adds its callers to the round, and runs it. */
+        Round run(Round round) throws Exception;
+    }
+
+    private final StoreClient store;
+
+    /** Stands for another application: it watches, and writes the large values beside small ones. */
+    private final StoreClient second;
+
+    private final Set<String> loaded = new HashSet<>();
+
+    Workloads(Supplier<StoreClient> connector) {
+        this.store = connector.get();
+        this.second = connector.get();
+    }
+
+    Workload prepare(Map<String, String> arguments) {
+        int callers = number(arguments, "callers");
+        return switch (arguments.get("workload")) {
+            case "ycsb" -> closedLoop(callers, coreMix(arguments)::transact);
+            case "put" -> closedLoop(callers, values(arguments)::putAny);
+            case "get" -> closedLoop(callers, values(arguments)::getAny);
+            case "cas" -> {
+                Duration ttl = Duration.ofSeconds(number(arguments, "ttl"));
+                yield round -> round.closedLoop(callers, () -> new CompareAndSets(store, ttl)).run();
+            }
+            case "watch" -> this::watch;
+            case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
+            default -> throw new IllegalArgumentException("unknown workload: " + arguments);
+        };
+    }
+
+    private static Workload closedLoop(int callers, Round.Call call) {
+        return round -> round.closedLoop(callers, () -> call).run();
+    }
+
+    /** The watch ends with the round, so that it costs other workloads nothing. */
+    private Round watch(Round round) throws Exception {
+        WatchedWrites writes = new WatchedWrites(store);
+        try (AutoCloseable watch = second.watch(WatchedWrites.PREFIX, writes::hear)) {
+            return round.closedLoop(1, () -> writes).run();
+        }
+    }
+
+    private Workload steady(int callers, Values small, int perSecond, int largePerSecond) {
+        Values large = new Values(second, Values.Kind.BINARY, LARGE_BYTES, LARGE_KEYS);
+        Round.Call putOrGet = () -> {
+            if (ThreadLocalRandom.current().nextBoolean()) {
+                small.putAny();
+            } else {
+                small.getAny();
+            }
+        };
+        return round -> round.openLoop(callers, perSecond, putOrGet)
+                .background(largePerSecond == 0 ? 0 : LARGE_CALLERS, largePerSecond, large::putAny)
+                .run();
+    }
+
+    private CoreMix coreMix(Map<String, String> arguments) {
+        Map<String, String> properties = new HashMap<>();
+        arguments.forEach((name, value) -> {
+            if (name.startsWith(YCSB)) {
+                properties.put(name.substring(YCSB.length()), value);
+            }
+        });
+        CoreMix mix = new CoreMix(store, properties, number(arguments, "keys"));
+        loadOnce(mix.table(), () -> mix.load(LOAD_CALLERS));
+        return mix;
+    }
+
+    private Values values(Map<String, String> arguments) {
+        Values.Kind kind = Values.Kind.valueOf(arguments.get("kind"));
+        Values values = new Values(store, kind, number(arguments, "bytes"), number(arguments, "keys"));
+        loadOnce(values.prefix(), () -> values.load(LOAD_CALLERS));
+        return values;
+    }
+
+    /** A store that has just started may refuse at first. Writing all keys again does no harm. */
+    private void loadOnce(String name, Supplier<Round> load) {
+        for (int attempt = 1; !loaded.contains(name); attempt++) {
+            RuntimeException failure = load.get().run().lastFailure();
+            if (failure == null) {
+                loaded.add(name);
+            } else if (attempt == LOAD_ATTEMPTS) {
+                throw new IllegalStateException("could not write the keys of " + name + " in " + attempt + " attempts", failure);
+            }
+        }
+    }
+
+    private static int number(Map<String, String> arguments, String name) {
+        return Integer.parseInt(arguments.get(name));
+    }
+}
