@@ -29,7 +29,7 @@ def compilers_first(processes: Any) -> Iterator[None]:
     # Only root may take that back. For anybody else the servers and their client stay equal among themselves.
     for thread in builds.threads(processes):
         with contextlib.suppress(OSError):
-            os.setpriority(os.PRIO_PROCESS, int(thread.name), 0)
+            os.setpriority(os.PRIO_PROCESS, int(thread.name), os.nice(0))
 
 
 def settle(subject: Any, ops: tuple[str, ...], options: Any) -> None:

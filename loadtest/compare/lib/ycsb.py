@@ -18,6 +18,8 @@ SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3)
 DEFAULTS = {"subjects": [Kvorum3.name, Etcd3.name], "keys": 10_000, "seconds": 3, "warmup": 1}
 QUICK = {"keys": 200, "seconds": 0.3}
 JAVA_OPTS = ["-Xmx2g"]
+# Of nodes and clients. The time of a compiler thread that has ended could not be told from that of the calls.
+FLAGS = ["-XX:-UseDynamicNumberOfCompilerThreads"]
 # In a quick run the optimizing compilers would only take time from the calls.
 QUICK_FLAGS = ["-XX:TieredStopAtLevel=1"]
 # Without these a profile blames the nearest safepoint.
@@ -29,7 +31,7 @@ FIRST_ROW_SETTLES = 6
 def run(context: Any) -> None:
     options = context.options
     rows = matching(options.only)
-    flags = [*(QUICK_FLAGS if options.quick else []), *(PROFILE_FLAGS if options.profile else [])]
+    flags = [*FLAGS, *(QUICK_FLAGS if options.quick else []), *(PROFILE_FLAGS if options.profile else [])]
     results: list[dict[str, Any]] = []
     with context.started_together(kinds_of(options, flags), java_opts=JAVA_OPTS) as subjects, contextlib.ExitStack() as clients:
         stores = [clients.enter_context(loaded(subject, flags)) for subject in subjects]

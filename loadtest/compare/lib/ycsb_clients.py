@@ -18,8 +18,8 @@ from subjects import Etcd
 from ycsb_rows import Row
 
 SOURCES = Path(__file__).resolve().parents[1] / "ycsb"
-# This collector takes the least from the servers. The time of a compiler thread that ended would count as that of calls.
-CLIENT_FLAGS = ("-XX:+UseParallelGC", "-XX:-UseDynamicNumberOfCompilerThreads")
+# This collector takes the least from the servers.
+CLIENT_FLAGS = ("-XX:+UseParallelGC",)
 # Before 0.5.0 a list could only begin after a key. Such a scan is as much work.
 VERSIONS_WITHOUT_FROM = ("0.1.", "0.2.", "0.3.", "0.4.")
 

@@ -12,6 +12,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -39,8 +40,8 @@ final class Round {
     private final List<Runnable> callers = new ArrayList<>();
     private final Histogram micros = new AtomicHistogram(TimeUnit.HOURS.toMicros(1), 3);
 
-    /** The rate leaves out the calls that end late, or else one slow call would lengthen the round for all. */
-    private final LongAdder endedInTime = new LongAdder();
+    /** A call that ends late counts with the share of it that was in time. So one slow call does not lengthen the round for all. */
+    private final DoubleAdder callsInTime = new DoubleAdder();
 
     private final LongAdder failed = new LongAdder();
     private volatile RuntimeException lastFailure;
@@ -136,9 +137,8 @@ final class Round {
         if (succeeds(call)) {
             long endedNanos = call.endedNanos();
             micros.recordValue(TimeUnit.NANOSECONDS.toMicros(endedNanos - sinceNanos));
-            if (isInTime(endedNanos)) {
-                endedInTime.increment();
-            }
+            long leftNanos = beganNanos + length.toNanos() - sinceNanos;
+            callsInTime.add(isInTime(endedNanos) ? 1 : (double) leftNanos / (endedNanos - sinceNanos));
         }
     }
 
@@ -166,7 +166,7 @@ final class Round {
         long calls = micros.getTotalCount();
         Map<String, Object> figures = new HashMap<>();
         figures.put("calls", calls);
-        figures.put("per_second", endedInTime.sum() * 1e9 / length.toNanos());
+        figures.put("per_second", callsInTime.sum() * 1e9 / length.toNanos());
         figures.put("p50_ms", calls == 0 ? null : micros.getValueAtPercentile(50) / 1e3);
         figures.put("p99_ms", calls == 0 ? null : micros.getValueAtPercentile(99) / 1e3);
         figures.put("failed", failed.sum());
