@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.runtime.AddressCache;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -9,6 +10,7 @@ import io.vertx.core.net.SocketAddress;
 import java.net.SocketException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Gets connections to where a name leads now. Vert.x pools them by address, so those to an old address are not used again. When nobody is
@@ -17,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 final class Connector {
     private final HttpClient http;
     private final AddressCache addresses;
+    private final LongSupplier nanoTime;
 
-    Connector(HttpClient http, AddressCache addresses) {
+    Connector(HttpClient http, AddressCache addresses, LongSupplier nanoTime) {
         this.http = http;
         this.addresses = addresses;
+        this.nanoTime = nanoTime;
     }
 
     /** @param options with a connect timeout, which holds for all addresses together. Their server is set to the address of a name */
@@ -28,7 +32,7 @@ final class Connector {
         if (AddressCache.isLiteral(options.getHost())) {
             return http.request(options);
         }
-        long deadlineNanos = HttpTransport.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.getConnectTimeout());
+        long deadlineNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(options.getConnectTimeout());
         return addresses
                 .of(options.getHost(), options.getConnectTimeout())
                 .compose(found -> request(options, found, 0, deadlineNanos));
@@ -54,8 +58,8 @@ final class Connector {
                         : Future.failedFuture(failure));
     }
 
-    private static long millisUntil(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(nanos - HttpTransport.nanoTime());
+    private long millisUntil(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos - nanoTime.getAsLong());
     }
 
     private static boolean isForeignError(HttpClientResponse response) {

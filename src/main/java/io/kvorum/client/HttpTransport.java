@@ -7,6 +7,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.Operation;
 import io.kvorum.request.retry.WriteIds;
+import io.kvorum.runtime.AddressCache;
 import io.kvorum.runtime.FreshNames;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxContexts;
@@ -135,11 +136,11 @@ final class HttpTransport {
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
         this.names = new FreshNames(vertx);
-        AddressCache addresses = new AddressCache(vertx, names, HttpTransport::nanoTime);
+        AddressCache addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
         this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
-        this.connector = new Connector(http, addresses);
+        this.connector = new Connector(http, addresses, HttpTransport::nanoTime);
         this.longHttp = client(settings, MOST_LONG_REQUESTS);
-        this.longConnector = new Connector(longHttp, addresses);
+        this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
         List<Endpoint> all = endpoints.inOrder();
         this.routing = options.routeByKey() && all.size() > 1

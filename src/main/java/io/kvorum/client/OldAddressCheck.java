@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.runtime.AddressCache;
 import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -6,9 +6,9 @@ import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.runtime.AddressCache;
 import io.kvorum.runtime.WebRequests;
 import io.netty.channel.ConnectTimeoutException;
-import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +40,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private final HttpClient client;
     private final HttpClient forwards;
     private final Dialer dialer;
-    private final KnownAddresses addresses;
+    private final AddressCache addresses;
     private final Clock clock;
 
     /**
@@ -56,7 +56,7 @@ public final class HttpWire implements Wire, AutoCloseable {
         this.dialer = dialer;
         this.client = client;
         this.forwards = forwards;
-        this.addresses = new KnownAddresses(names, clock, scheduler);
+        this.addresses = AddressCache.forPeers(names, clock::nanoTime, scheduler);
         this.clock = clock;
     }
 
@@ -151,7 +151,7 @@ public final class HttpWire implements Wire, AutoCloseable {
 
     private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient through) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
-        if (isLiteral(options.getHost())) {
+        if (AddressCache.isLiteral(options.getHost())) {
             return dialer.dial(through, options, node);
         }
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
@@ -174,10 +174,6 @@ public final class HttpWire implements Wire, AutoCloseable {
                     ? Future.failedFuture(failure)
                     : connect(options, through, node, others, deadlineNanos);
         });
-    }
-
-    private static boolean isLiteral(String host) {
-        return host.startsWith("[") || NetUtil.isValidIpV4Address(host);
     }
 
     /** Why a call was not sent: without a connection in time nothing was, and that is certain. */

@@ -4,6 +4,10 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.port.Names;
+import io.kvorum.runtime.AddressCache;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.SystemMessages;
 import io.vertx.core.Future;
@@ -32,9 +36,10 @@ class ConnectorTest {
     }
 
     private Future<HttpClientRequest> request(String... addresses) {
-        Connector connector = new Connector(
-                vertx.createHttpClient(),
-                new AddressCache(vertx, (name, found, failed) -> found.accept(List.of(addresses)), () -> 0));
+        ManualClock clock = new ManualClock();
+        Names names = (name, found, failed) -> found.accept(List.of(addresses));
+        AddressCache cache = AddressCache.forClient(vertx, names, clock::nanoTime, new ManualScheduler(clock));
+        Connector connector = new Connector(vertx.createHttpClient(), cache, clock::nanoTime);
         return connector.request(new RequestOptions()
                 .setHost("localhost")
                 .setPort(server.actualPort())

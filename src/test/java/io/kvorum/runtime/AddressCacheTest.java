@@ -1,18 +1,23 @@
-package io.kvorum.peer;
+package io.kvorum.runtime;
 
+import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.port.Names;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-class KnownAddressesTest {
+class AddressCacheTest {
     private static final String NAME = "kv1";
     private static final long PATIENCE = 1_000;
 
@@ -21,13 +26,13 @@ class KnownAddressesTest {
     /** Lookups that nobody has answered yet. */
     private final Queue<Lookup> lookups = new ArrayDeque<>();
 
-    private final KnownAddresses known =
-            new KnownAddresses((name, found, failed) -> lookups.add(new Lookup(found, failed)), clock, scheduler);
+    private final Names names = (name, found, failed) -> lookups.add(new Lookup(found, failed));
+    private AddressCache cache = AddressCache.forPeers(names, clock::nanoTime, scheduler);
 
     private record Lookup(Consumer<List<String>> found, Consumer<Throwable> failed) {}
 
     private Future<List<String>> ask() {
-        return known.of(NAME, PATIENCE);
+        return cache.of(NAME, PATIENCE);
     }
 
     private void answer(String... addresses) {
@@ -105,11 +110,49 @@ class KnownAddressesTest {
     void an_address_where_nobody_was_is_tried_last_also_after_the_next_lookup() {
         ask();
         answer("10.0.0.1", "10.0.0.2");
-        known.tryLast(NAME, "10.0.0.1");
+        cache.tryLast(NAME, "10.0.0.1");
         assertThat(ask().result()).containsExactly("10.0.0.2", "10.0.0.1");
         pass(2_000);
         ask();
         answer("10.0.0.1", "10.0.0.2", "10.0.0.3");
         assertThat(ask().result()).containsExactly("10.0.0.2", "10.0.0.1", "10.0.0.3");
+    }
+
+    @Test
+    void a_host_that_was_never_looked_up_has_no_order_to_change() {
+        cache.tryLast(NAME, "10.0.0.1");
+        Future<List<String>> first = ask();
+        answer("10.0.0.1", "10.0.0.2");
+        assertThat(first.result()).containsExactly("10.0.0.1", "10.0.0.2");
+    }
+
+    @Test
+    @ExtendWith(VertxExtension.class)
+    void a_client_looks_a_name_up_every_second_without_waiting_for_it(Vertx vertx) {
+        cache = AddressCache.forClient(vertx, names, clock::nanoTime, scheduler);
+        Future<List<String>> first = ask();
+        answer("a", "b", "c");
+        assertThat(await(first)).containsExactly("a", "b", "c");
+        cache.tryLast(NAME, "a");
+        pass(1_000);
+        assertThat(ask().result()).containsExactly("b", "c", "a");
+        answer("d", "a", "c");
+        assertThat(ask().result()).containsExactly("c", "a", "d");
+        assertThat(lookups).isEmpty();
+    }
+
+    @Test
+    @ExtendWith(VertxExtension.class)
+    void an_idle_client_waits_briefly_for_a_lookup_and_then_uses_the_last_addresses(Vertx vertx) {
+        cache = AddressCache.forClient(vertx, names, clock::nanoTime, scheduler);
+        Future<List<String>> first = ask();
+        answer("a");
+        await(first);
+        pass(60_000);
+        Future<List<String>> afterPause = ask();
+        assertThat(afterPause.isComplete()).isFalse();
+        pass(200);
+        assertThat(await(afterPause)).containsExactly("a");
+        assertThat(ask().result()).containsExactly("a");
     }
 }

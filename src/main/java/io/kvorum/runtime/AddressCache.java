@@ -1,12 +1,13 @@
-package io.kvorum.client;
+package io.kvorum.runtime;
 
 import io.kvorum.port.Names;
-import io.kvorum.runtime.VertxContexts;
+import io.kvorum.port.Scheduler;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,21 +16,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * The addresses of the endpoints' host names. The HTTP client of Vert.x would keep one for five minutes, whatever its DNS record says.
- * A name that is in use is looked up every second, in the background. When a lookup fails, the last addresses stay, so that an outage of
- * DNS is none of the store. Thread-safe.
+ * The addresses of host names, for clients and for nodes. The HTTP client of Vert.x would keep one for five minutes, whatever its DNS
+ * record says, but a restarted container may have another. So a name that is in use is looked up again in the background. When a lookup
+ * fails, the last addresses stay, so that a DNS outage does not become an outage of the store.
  */
-final class AddressCache {
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+public final class AddressCache {
+    private static final Duration CLIENT_REFRESH = Duration.ofSeconds(1);
+    private static final Duration CLIENT_GRACE = Duration.ofMillis(200);
+    private static final Duration PEER_REFRESH = Duration.ofSeconds(2);
 
-    /** How long calls wait for a lookup after a time without calls, before they try the old addresses. */
-    private static final long GRACE_MILLIS = 200;
-
-    private final Vertx vertx;
     private final Names names;
     private final LongSupplier nanoTime;
+    private final Scheduler timers;
+    private final Supplier<Promise<List<String>>> promises;
+    private final long refreshNanos;
+
+    /** How long calls wait for a lookup after a time without calls, before they try the old addresses. */
+    private final long graceNanos;
+
     private final Map<String, Host> hosts = new HashMap<>();
 
     private static final class Host {
@@ -40,20 +47,53 @@ final class AddressCache {
         private long graceEndsNanos;
     }
 
-    /** @param names is called on any context, and may answer on any thread */
-    AddressCache(Vertx vertx, Names names, LongSupplier nanoTime) {
-        this.vertx = vertx;
+    private AddressCache(
+            Names names,
+            LongSupplier nanoTime,
+            Scheduler timers,
+            Supplier<Promise<List<String>>> promises,
+            Duration refresh,
+            Duration grace) {
         this.names = names;
         this.nanoTime = nanoTime;
+        this.timers = timers;
+        this.promises = promises;
+        this.refreshNanos = refresh.toNanos();
+        this.graceNanos = grace.toNanos();
     }
 
-    /** Whether the host of an endpoint is an address already. */
-    static boolean isLiteral(String host) {
+    /**
+     * A thread-safe cache for a client's endpoints. Its results complete on the caller's context.
+     *
+     * @param names is called on any context, and may answer on any thread
+     * @param timers is called on any context
+     */
+    public static AddressCache forClient(Vertx vertx, Names names, LongSupplier nanoTime, Scheduler timers) {
+        return new AddressCache(
+                names,
+                nanoTime,
+                timers,
+                () -> VertxContexts.promise(vertx.getOrCreateContext()),
+                CLIENT_REFRESH,
+                CLIENT_GRACE);
+    }
+
+    /** A cache for a node's peers, used on the loop of {@code timers}. Calls wait only for a name that has no known address. */
+    public static AddressCache forPeers(Names names, LongSupplier nanoTime, Scheduler timers) {
+        return new AddressCache(names, nanoTime, timers, Promise::promise, PEER_REFRESH, Duration.ZERO);
+    }
+
+    /** Whether a host is an address already. */
+    public static boolean isLiteral(String host) {
         return host.startsWith("[") || NetUtil.isValidIpV4Address(host);
     }
 
-    /** The addresses of a name, the most promising first. The result completes on the caller's context, within so many milliseconds. */
-    Future<List<String>> of(String name, long patienceMillis) {
+    /**
+     * The addresses of a name, the most promising first.
+     *
+     * @return completes within the patience, and fails only if no address of the name is known by then
+     */
+    public Future<List<String>> of(String name, long patienceMillis) {
         Host host;
         boolean isDue;
         Future<List<String>> result;
@@ -61,10 +101,10 @@ final class AddressCache {
             host = hosts.computeIfAbsent(name, first -> new Host());
             long now = nanoTime.getAsLong();
             long age = now - host.answeredNanos;
-            isDue = !host.isLookingUp && (host.addresses.isEmpty() || age >= FRESH_NANOS);
+            isDue = !host.isLookingUp && (host.addresses.isEmpty() || age >= refreshNanos);
             if (isDue) {
                 host.isLookingUp = true;
-                host.graceEndsNanos = age < 2 * FRESH_NANOS ? now : now + TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
+                host.graceEndsNanos = age < 2 * refreshNanos ? now : now + graceNanos;
             }
             long waitMillis = host.addresses.isEmpty()
                     ? Math.max(1, patienceMillis)
@@ -84,12 +124,11 @@ final class AddressCache {
     }
 
     private Future<List<String>> awaitLookup(String name, Host host, long millis) {
-        Promise<List<String>> waiter = VertxContexts.promise(vertx.getOrCreateContext());
+        Promise<List<String>> waiter = promises.get();
         host.waiting.add(waiter);
-        long timer = vertx.setTimer(
-                millis,
-                late -> tell(host, waiter, new UnknownHostException("the DNS lookup of " + name + " timed out")));
-        return waiter.future().andThen(told -> vertx.cancelTimer(timer));
+        Scheduler.Cancellable timer = timers.after(
+                millis, () -> tell(host, waiter, new UnknownHostException("the DNS lookup of " + name + " timed out")));
+        return waiter.future().andThen(told -> timer.cancel());
     }
 
     private void answered(Host host, List<String> found, Throwable failure) {
@@ -122,9 +161,12 @@ final class AddressCache {
         }
     }
 
-    /** No node answered at this address, so the other addresses of the name come first from now on. */
-    synchronized void tryLast(String name, String address) {
+    /** The intended node did not answer at this address, so the other addresses of the name come first from now on. */
+    public synchronized void tryLast(String name, String address) {
         Host host = hosts.get(name);
+        if (host == null) {
+            return;
+        }
         List<String> order = new ArrayList<>(host.addresses);
         if (order.remove(address)) {
             order.add(address);
