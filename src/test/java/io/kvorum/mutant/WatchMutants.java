@@ -8,6 +8,7 @@ final class WatchMutants {
     private static final String READ_PATH = "replication/ReadPath.java";
     private static final String MEMBER = "replication/watch/MemberJournal.java";
     private static final String SUBSCRIPTION = "replication/watch/Subscription.java";
+    private static final String VIEW = "replication/watch/View.java";
     private static final String DIRTY = "replication/watch/DirtyKey.java";
     private static final String FOLLOWER = "replication/watch/Follower.java";
     private static final String RESUMPTION = "replication/watch/Resumption.java";
@@ -55,6 +56,26 @@ final class WatchMutants {
             Mutant.of("watch-reads-reserved-key-plainly", "A view shows a half-written round without completing it.")
                     .in(READ_PATH, "true, observer);", "false, observer);")
                     .caughtByTest(SCHEDULES + "half_written_round_is_not_sent", "a round must stop half way"),
+            Mutant.of("local-read-before-w", "A view shows its node's record before W replicas have announced it.")
+                    .in(VIEW, "Math.max(layout.spec().w(), layout.spec().monotonicR())", "layout.spec().monotonicR()")
+                    .caughtByTest(
+                            SCHEDULES + "own_record_is_sent_only_when_w_replicas_have_announced_it",
+                            "a copy must be late"),
+            Mutant.of("local-read-behind-view", "A view trusts notices that a read has overtaken.")
+                    .in(DIRTY, "isHeldHere() ? 0 : view.step()", "0")
+                    .caughtByTest(
+                            SCHEDULES + "notices_that_a_read_has_overtaken_do_not_take_the_view_back",
+                            "a poll and the own disk must be slower than a read"),
+            Mutant.of("local-read-by-old-notice", "A view trusts the notices of a member that missed the last mark.")
+                    .in(VIEW, ".filter(mark.holding()::containsKey)", "")
+                    .caughtByTest(
+                            SCHEDULES + "notice_of_a_member_that_missed_the_last_mark_does_not_spare_the_read",
+                            "a member must be polled but miss a mark"),
+            Mutant.of("local-read-of-reserved-key", "A view takes copies of a reserved record for votes.")
+                    .in(MEMBER, " && !held.isReserved()", "")
+                    .caughtByTest(
+                            SCHEDULES + "conditional_write_is_read_linearizably_although_all_replicas_announce_it",
+                            NEEDS_FOLLOWER),
             Mutant.of("reads-of-a-key-overlap", "A view begins a read of a key while another one runs.")
                     .in(DIRTY, "if (isRunning() || isQueued) {", "if (isQueued) {")
                     .caughtByTest(
@@ -75,7 +96,7 @@ final class WatchMutants {
                             EVENTS + "quiet_keys_are_not_read_and_a_node_without_followers_stops_polling",
                             NEEDS_FOLLOWER),
             Mutant.of("no-timer-for-ends", "A view does not read a key when its value ends.")
-                    .in("replication/watch/View.java", "setEndAlarm(END_RETRY_MILLIS);", "")
+                    .in(VIEW, "setEndAlarm(END_RETRY_MILLIS);", "")
                     .caughtByTest(EVENTS + "follower_hears_the_state_and_then_puts_deletes_and_ends", NEEDS_FOLLOWER),
             Mutant.of("mark-needs-only-r", "A mark stands on R replicas, also where these need not meet a write.")
                     .in("quorum/QuorumSpec.java", "Math.max(r, n - w + 1)", "r")

@@ -18,6 +18,7 @@ import io.kvorum.replication.watch.JournalMessages.Sweep;
 import io.kvorum.replication.watch.JournalMessages.Swept;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.RecordDigest;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -80,6 +81,15 @@ class WatchCallsTest {
     }
 
     @Test
+    void notice_may_have_a_digest() throws MalformedRecordException {
+        assertThat(
+                        swept(
+                                "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'digest':{'high':2,'low':-3}}],'position':3}}"))
+                .isEqualTo(
+                        new Reply(7, null, new Swept(List.of(new Notice("k", 1, new RecordDigest(2, -3))), 3, null)));
+    }
+
+    @Test
     void damaged_answers_are_malformed() {
         for (String body : List.of(
                 "",
@@ -88,6 +98,7 @@ class WatchCallsTest {
                 "{'journal':7,'answer':{'position':3}}",
                 "{'journal':7,'answer':{'notices':[null],'position':3}}",
                 "{'journal':7,'answer':{'notices':[{'key':'k'}],'position':3}}",
+                "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'digest':{}}],'position':3}}",
                 "{'journal':7,'held':'9-3','answer':{'notices':[],'position':3}}")) {
             assertThatThrownBy(() -> swept(body), "the body %s", body).isInstanceOf(MalformedRecordException.class);
         }

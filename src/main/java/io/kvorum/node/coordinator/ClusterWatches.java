@@ -6,6 +6,7 @@ import io.kvorum.peer.PeerReplicas;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaObserver;
+import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
@@ -15,6 +16,7 @@ import io.kvorum.replication.watch.WatchPorts;
 import io.kvorum.replication.watch.Watches;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.Level;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
@@ -87,6 +89,14 @@ final class ClusterWatches implements WatchPorts {
     @Override
     public Future<ReadAnswer> read(String key, ReplicaObserver observer) {
         return requireTime().compose(known -> host.coordinator().readMonotonically(key, observer));
+    }
+
+    @Override
+    public Future<Replicas.Look> look(String key) {
+        return requireTime()
+                .compose(known ->
+                        host.storage().look(key, Record.SMALL_BYTES, true, ports.nanosIn(settings.peerTimeoutMillis())))
+                .otherwise(Replicas.Look.UNKNOWN);
     }
 
     @Override

@@ -1,8 +1,13 @@
 package io.kvorum.replication.watch;
 
+import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.Quorum;
 import io.kvorum.replication.ReplicaObserver;
+import io.kvorum.replication.watch.JournalMessages.Notice;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -11,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -19,10 +25,15 @@ import java.util.function.Predicate;
  * <p>A read settles the key only for the replicas that took part. One that announced a write may be the very one that the read left out,
  * and one that said nothing may hold a tombstone, which no sweep lists. So a read makes the key dirty for all replicas, and each becomes
  * clean by its own evidence: its last notice equals the view, or its answer to the read adds nothing to the result.
+ *
+ * <p>A read is <em>local</em> when a quorum's notices carry the digest of this node's own record. Those replicas have then said all that
+ * a read would ask them, and need no repair.
  */
 final class DirtyKey {
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 2_000;
+    /** How long the first notice of a write waits for the others. A quorum read that began at once would race the write's copies. */
+    private static final long NOTICES_MILLIS = 5;
 
     private final View view;
     private final ViewKey held;
@@ -34,12 +45,14 @@ final class DirtyKey {
 
     private Read lastRead;
     private boolean isQueued;
-    private boolean isPausing;
+    private Scheduler.Cancellable pause = () -> {};
+    /** The length of the pause under way; the highest number without one. */
+    private long pauseMillis = Long.MAX_VALUE;
     /** Reads in a row that brought nothing new. They come ever more slowly, for a replica may keep failing. */
     private int idleReads;
 
     /** @param at see {@link View#step} */
-    private record Heard(long fingerprint, long position, long at) {}
+    private record Heard(long fingerprint, RecordDigest digest, long position, long at) {}
 
     private record Demand(long at, Promise<Boolean> expired) {}
 
@@ -67,12 +80,13 @@ final class DirtyKey {
     }
 
     /** Takes a replica's notice. */
-    void hear(String node, long fingerprint, long position) {
+    void hear(String node, Notice notice, long position) {
+        long fingerprint = notice.fingerprint();
         Heard before = dirtyFor.get(node);
         if (before != null && position < before.position()) {
             return;
         }
-        dirtyFor.put(node, new Heard(fingerprint, position, view.step()));
+        dirtyFor.put(node, new Heard(fingerprint, notice.digest(), position, view.step()));
         if (before == null || before.fingerprint() != fingerprint) {
             idleReads = 0;
         }
@@ -117,22 +131,76 @@ final class DirtyKey {
             return;
         }
         if (dirtyFor.isEmpty() && demands.isEmpty()) {
+            endPause();
             view.cleaned(this);
-        } else if (isDue() && idleReads == 0) {
-            queue();
-        } else if (isDue() && !isPausing) {
-            isPausing = true;
-            long pause = Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(idleReads - 1, 10));
-            context.scheduler().after(pause, () -> {
-                isPausing = false;
-                if (!isRunning() && !isQueued && isDue()) {
-                    queue();
-                }
-            });
+        } else if (isDue()) {
+            queueAfter(
+                    idleReads == 0
+                            ? noticesMillis()
+                            : Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(idleReads - 1, 10)));
         }
     }
 
+    /** How long to wait for notices that may spare a quorum read. */
+    private long noticesMillis() {
+        Quorum quorum = noticeQuorum();
+        if (quorum == null || agreedDigest(quorum) != null) {
+            return 0;
+        }
+        List<Heard> notices =
+                dirtyFor.values().stream().filter(Objects::nonNull).toList();
+        if (notices.isEmpty()) {
+            // No event is known to wait, and the slowest replica may get a deferred copy.
+            return lastRead != null && lastRead.wasLocal ? FIRST_PAUSE_MILLIS : 0;
+        }
+        boolean mayYetAgree = notices.stream().allMatch(heard -> heard.digest() != null)
+                && quorum.replicas().stream().anyMatch(node -> dirtyFor.get(node) == null);
+        return mayYetAgree ? NOTICES_MILLIS : 0;
+    }
+
+    /** Null while there are demands, which no earlier notice can meet. */
+    private Quorum noticeQuorum() {
+        return demands.isEmpty() ? view.noticeQuorum(held.key) : null;
+    }
+
+    /** The digest that this node has announced, if the quorum's notices agree with it; else null. */
+    private RecordDigest agreedDigest(Quorum quorum) {
+        RecordDigest own = announcedBy(context.settings().self());
+        return own != null && quorum.isMetBy(node -> own.equals(announcedBy(node))) ? own : null;
+    }
+
+    private RecordDigest announcedBy(String node) {
+        Heard heard = dirtyFor.get(node);
+        return heard == null ? null : heard.digest();
+    }
+
+    /**
+     * The digest of the record that a local read may show; null when it takes a quorum read. A read can overtake notices, so these may
+     * agree on something older than the view. They cannot if the own record held all that the read showed, or a mark has begun since.
+     */
+    private RecordDigest locallyReadable() {
+        Quorum quorum = noticeQuorum();
+        return quorum != null && held.aheadAt < view.marks().standing().began() ? agreedDigest(quorum) : null;
+    }
+
+    /** Further notices may shorten a pause, but do not begin it again. */
+    private void queueAfter(long millis) {
+        if (millis == 0) {
+            queue();
+        } else if (millis < pauseMillis) {
+            pause.cancel();
+            pauseMillis = millis;
+            pause = context.scheduler().after(millis, this::queue);
+        }
+    }
+
+    private void endPause() {
+        pause.cancel();
+        pauseMillis = Long.MAX_VALUE;
+    }
+
     private void queue() {
+        endPause();
         isQueued = true;
         context.reads().add(view, this);
     }
@@ -153,10 +221,11 @@ final class DirtyKey {
         }
         Read read = new Read(view.step(), dirtyForAll());
         lastRead = read;
-        context.cluster().read(held.key, read).onComplete((answer, failure) -> {
+        Future<Versioned> result = locallyReadable() == null ? read.fromQuorum() : read.locally();
+        result.onComplete((shown, failure) -> {
             context.reads().ended();
             if (view.isOpen()) {
-                read.ended(failure == null ? answer.versioned() : null);
+                read.ended(shown);
             }
         });
         return true;
@@ -168,12 +237,34 @@ final class DirtyKey {
         private final List<String> silent;
         private final Map<String, Versioned> early = new LinkedHashMap<>(4);
         private boolean hasEnded;
+        private boolean wasLocal;
         /** Null before the end, and after a failure. */
         private Versioned result;
 
         Read(long began, List<String> replicas) {
             this.began = began;
             this.silent = new ArrayList<>(replicas);
+        }
+
+        Future<Versioned> fromQuorum() {
+            return context.cluster().read(held.key, this).map(ReadAnswer::versioned);
+        }
+
+        /** Falls back on a quorum read if the record, the notices or the layout have changed during the look. */
+        Future<Versioned> locally() {
+            return context.cluster().look(held.key).compose(own -> {
+                if (own.digest() == null || !own.digest().equals(locallyReadable())) {
+                    return fromQuorum();
+                }
+                wasLocal = true;
+                silent.clear();
+                Versioned state = own.record().versioned();
+                early.put(context.settings().self(), state);
+                // The merge resolves siblings from the time of another policy, as a quorum read does.
+                return Future.succeededFuture(Versioned.empty()
+                        .merge(state, context.settings().policy())
+                        .shownAt(context.clock().wallMillis()));
+            });
         }
 
         boolean awaits(String node) {
@@ -213,10 +304,16 @@ final class DirtyKey {
             idleReads++;
             if (result != null) {
                 view.show(held, result, hasExpired());
+                view.keys().setAheadAt(held, isHeldHere() ? 0 : view.step());
                 idleReads = hadNews || held.fingerprint != before ? 0 : idleReads;
                 settle();
             }
             advance();
+        }
+
+        private boolean isHeldHere() {
+            Versioned own = early.get(context.settings().self());
+            return own != null && own.covers(result, context.settings().policy());
         }
 
         private void settle() {

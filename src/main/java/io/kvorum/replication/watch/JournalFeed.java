@@ -88,6 +88,11 @@ final class JournalFeed {
         return upTo == 0 || (journal == ofJournal && completeUpTo >= upTo);
     }
 
+    /** Whether the last poll was answered, and from this journal. */
+    boolean isHearing(long ofJournal) {
+        return failures == 0 && journal == ofJournal;
+    }
+
     private long timeoutMillis() {
         return context.settings().peerTimeoutMillis();
     }

@@ -2,6 +2,7 @@ package io.kvorum.replication.watch;
 
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.RecordDigest;
 import java.util.List;
 import java.util.Objects;
 
@@ -28,10 +29,19 @@ public final class JournalMessages {
         }
     }
 
-    /** What a member holds of a key at the position of the answer. */
-    public record Notice(String key, long fingerprint) {
+    /**
+     * What a member holds of a key at the position of the answer.
+     *
+     * @param digest of its durable record; null when only a quorum read can tell what to show, and from builds before 0.5.0
+     */
+    public record Notice(String key, long fingerprint, RecordDigest digest) {
         public Notice {
             Objects.requireNonNull(key, "key");
+        }
+
+        /** Without a digest. */
+        public Notice(String key, long fingerprint) {
+            this(key, fingerprint, null);
         }
     }
 

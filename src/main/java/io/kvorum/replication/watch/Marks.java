@@ -45,6 +45,11 @@ final class Marks {
         return failure;
     }
 
+    /** The last mark that began, if it has stood; else null. */
+    Mark.Result standing() {
+        return running == null ? last : null;
+    }
+
     /** The last mark, if it stood and is recent enough to call a follower current; else null. */
     Mark.Result fresh() {
         return last != null && context.clock().nanoTime() - last.stoodNanos() < Follower.SILENCE_NANOS ? last : null;

@@ -23,6 +23,9 @@ import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -138,9 +141,18 @@ public final class MemberJournal {
     private Polled poll(Poll poll) {
         long after = poll.journal() == name ? poll.after() : journal.polledBy(poll.node());
         Journal.Page page = journal.poll(poll.node(), after);
-        List<Notice> notices = page.keys().stream()
-                .map(key -> new Notice(key, engine.fingerprint(key, BEFORE_ALL_ENDS)))
-                .toList();
+        List<Notice> notices = new ArrayList<>(page.keys().size());
+        long digestedBytes = 0;
+        for (String key : page.keys()) {
+            StoredRecord held = digestedBytes < PAGE_BYTES ? engine.find(key) : null;
+            RecordDigest digest = null;
+            // Copies of a reserved record are no votes, so only a linearizable read may show one.
+            if (held != null && held.length() <= Record.SMALL_BYTES && !held.isReserved()) {
+                digestedBytes += held.length();
+                digest = held.digest();
+            }
+            notices.add(new Notice(key, engine.fingerprint(key, BEFORE_ALL_ENDS), digest));
+        }
         return new Polled(notices, journal.position(), page.next(), page.droppedUpTo());
     }
 

@@ -63,6 +63,11 @@ final class Subscription {
         return isActive() && journal == ofJournal;
     }
 
+    /** Whether notices still arrive. If not, the member may have lost what it announced. */
+    boolean isHearing() {
+        return feed.isHearing(journal);
+    }
+
     /** Whether the member's state at this renewal has reached the view, by sweep or by notices. */
     boolean hasHeard(Renewal renewal) {
         return state == State.SWEPT && continues(renewal) && feed.hasHeard(journal, renewal.lastChange());
@@ -103,7 +108,10 @@ final class Subscription {
             page(sweep, null);
         }
         if (view.filter().exact()) {
-            view.hear(node, view.filter().prefix(), renewal.subscription().fingerprint(), renewal.position());
+            view.hear(
+                    node,
+                    new Notice(view.filter().prefix(), renewal.subscription().fingerprint()),
+                    renewal.position());
         }
     }
 
@@ -151,11 +159,11 @@ final class Subscription {
         Set<String> listed = new HashSet<>();
         for (Notice notice : page.notices()) {
             listed.add(notice.key());
-            view.hear(node, notice.key(), notice.fingerprint(), page.position());
+            view.hear(node, notice, page.position());
         }
         for (String key : view.keys().between(after, page.upTo())) {
             if (!listed.contains(key)) {
-                view.hear(node, key, Fingerprint.NO_VALUE, page.position());
+                view.hear(node, new Notice(key, Fingerprint.NO_VALUE), page.position());
             }
         }
         if (page.upTo() == null) {

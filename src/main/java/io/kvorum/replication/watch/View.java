@@ -1,6 +1,9 @@
 package io.kvorum.replication.watch;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.Quorum;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.request.WatchEvent;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.Expiry;
@@ -83,6 +86,31 @@ final class View {
                 .toList();
     }
 
+    /**
+     * Whose notices can take the place of their answers to a read of the key, and how many must agree: W, so that every later read finds
+     * the record, and Q, so that it is not older than what a follower was shown before the last mark. A member that did not count for that
+     * mark may have older notices under way. A running mark needs the answers of replicas that announce nothing.
+     *
+     * @return null when this node is not one of them, or they are too few
+     */
+    Quorum noticeQuorum(String key) {
+        Layout layout = context.cluster().layout();
+        Mark.Result mark = marks.standing();
+        if (mark == null || layout.isMoving()) {
+            return null;
+        }
+        List<String> replicas = layout.replicas(key);
+        List<String> current = subscriptions.values().stream()
+                .filter(member -> replicas.contains(member.node()) && member.holds(key) && member.isHearing())
+                .map(Subscription::node)
+                .filter(mark.holding()::containsKey)
+                .toList();
+        int required = Math.max(layout.spec().w(), layout.spec().monotonicR());
+        return current.contains(context.settings().self()) && current.size() >= required
+                ? new Quorum(current, required)
+                : null;
+    }
+
     /** Whether a member that did not count for this mark may count for the next one. */
     boolean hearsMoreThan(Mark.Result mark) {
         return subscriptions.values().stream()
@@ -123,10 +151,11 @@ final class View {
     }
 
     /** Takes a member's notice. */
-    void hear(String node, String key, long fingerprint, long position) {
-        boolean isNews = dirty.containsKey(key) || fingerprint != keys.fingerprint(key);
+    void hear(String node, Notice notice, long position) {
+        String key = notice.key();
+        boolean isNews = dirty.containsKey(key) || notice.fingerprint() != keys.fingerprint(key);
         if (isNews && isOpen && replicas(key).contains(node)) {
-            dirty(key).hear(node, fingerprint, position);
+            dirty(key).hear(node, notice, position);
         }
     }
 

@@ -10,6 +10,8 @@ final class ViewKey {
     long fingerprint = Fingerprint.NO_VALUE;
     /** Its place in the view's order of changes; 0 while it never had a value. */
     long changedAt;
+    /** When a read last showed more than this node's own record held, see {@link View#step}; 0 once the record has caught up. */
+    long aheadAt;
     /** When its first value ends. */
     long expiresMillis = Expiry.NEVER_MILLIS;
     /** Whether it has no value because the last one ended. */

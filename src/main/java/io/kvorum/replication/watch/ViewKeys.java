@@ -39,6 +39,8 @@ final class ViewKeys {
     private long changes;
     private long floor;
     private long bytes;
+    /** The latest {@link ViewKey#aheadAt} of the keys that were released. Any new key may be one of them. */
+    private long releasedAheadAt;
 
     ViewKeys(WatchMemory memory) {
         this.memory = memory;
@@ -101,6 +103,7 @@ final class ViewKeys {
         ViewKey held = byName.get(key);
         if (held == null) {
             held = new ViewKey(key);
+            held.aheadAt = releasedAheadAt;
             byName.put(key, held);
             count(bytes(held));
         }
@@ -112,7 +115,13 @@ final class ViewKeys {
         if (key.changedAt == 0) {
             byName.remove(key.key);
             count(-bytes(key));
+            releasedAheadAt = Math.max(releasedAheadAt, key.aheadAt);
         }
+    }
+
+    /** See {@link ViewKey#aheadAt}. */
+    void setAheadAt(ViewKey key, long step) {
+        key.aheadAt = step;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.kvorum.replication.watch;
 
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaObserver;
+import io.kvorum.replication.Replicas;
 import io.kvorum.replication.watch.JournalMessages.Reply;
 import io.kvorum.replication.watch.JournalMessages.Request;
 import io.kvorum.request.ReadAnswer;
@@ -17,6 +18,9 @@ public interface WatchPorts {
 
     /** See {@link io.kvorum.replication.Coordinator#readMonotonically}. */
     Future<ReadAnswer> read(String key, ReplicaObserver observer);
+
+    /** This node's durable record of the key with its digest, if the record is small and the node has a time. Never fails. */
+    Future<Replicas.Look> look(String key);
 
     /** Whether the member is down or suspected. Also pings it, so that a later call can tell. */
     boolean isSilent(String node);

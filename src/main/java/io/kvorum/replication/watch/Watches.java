@@ -263,7 +263,7 @@ public final class Watches implements Subsystem, TopologyListener {
             for (Notice notice : polled.notices()) {
                 for (View view : views.matching(notice.key())) {
                     if (view.subscription(node).follows(journal)) {
-                        view.hear(node, notice.key(), notice.fingerprint(), polled.position());
+                        view.hear(node, notice, polled.position());
                     } else if (view.filter().exact()) {
                         // The notice has overtaken the answer to the subscription, which tells of an older state.
                         view.marks().request();

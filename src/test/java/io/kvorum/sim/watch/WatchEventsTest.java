@@ -6,6 +6,10 @@ import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.watch.WatchedWrites.How;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What followers of a simulated cluster hear while nothing goes wrong. */
@@ -24,6 +28,27 @@ class WatchEventsTest {
         script.writeAll(1, "a/1", DELETE);
         assertThat(script.changes(follower, 0)).containsExactly("put a/2=1", "delete a/1");
         assertThat(script.changes(follower, 300)).containsExactly("expire a/2");
+    }
+
+    @Test
+    void event_costs_one_poll_of_each_peer_and_no_read() {
+        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+        script.connect(follower, 2);
+
+        assertThat(callsOfEvent(follower, PUT, "put a/1=1")).isEqualTo(Map.of("replicate", 2L, "poll", 2L));
+        assertThat(callsOfEvent(follower, PUT.ttl(60_000), "put a/1=2")).isEqualTo(Map.of("replicate", 2L, "poll", 2L));
+        assertThat(callsOfEvent(follower, DELETE, "delete a/1")).isEqualTo(Map.of("replicate", 2L, "poll", 2L));
+    }
+
+    private Map<String, Long> callsOfEvent(SimFollower follower, How how, String event) {
+        Map<String, Long> calls = new HashMap<>();
+        Stream.of("replicate", "poll", "fetch", "vote")
+                .forEach(path -> calls.put(path, script.cluster().calls(path)));
+        script.write(1, "a/1", how);
+        assertThat(script.changes(follower, 50)).containsExactly(event);
+        calls.replaceAll((path, before) -> script.cluster().calls(path) - before);
+        calls.values().removeIf(count -> count == 0);
+        return calls;
     }
 
     @Test

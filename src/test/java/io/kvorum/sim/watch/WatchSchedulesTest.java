@@ -15,6 +15,7 @@ import io.kvorum.request.WatchRequest;
 import io.kvorum.sim.cluster.SimSettings;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -137,6 +138,74 @@ class WatchSchedulesTest {
         script.release();
 
         assertThat(script.changes(follower, 0)).containsExactly("put a/key=1", "put a/key=2");
+    }
+
+    @Test
+    void own_record_is_sent_only_when_w_replicas_have_announced_it() {
+        WatchScript script = WatchScript.with("{\"quorum\":{\"w\":3,\"r\":1}}");
+        SimFollower follower = script.follow(1);
+        script.hold("1>3 replicate");
+        script.write(1, KEY, PUT.w(QuorumLevel.ONE));
+        assertThat(script.changes(follower, 50)).isEmpty();
+
+        script.release();
+        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1");
+    }
+
+    @Test
+    void notices_that_a_read_has_overtaken_do_not_take_the_view_back() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>. fetch");
+        script.writeOnly(3, KEY, PUT);
+        script.pass(MOVE_MILLIS);
+        // While the read waits, nodes 1 and 2 announce the second write, and only node 3 the third.
+        script.drop("1>2 poll|3>1 replicate");
+        script.writeAll(2, KEY, PUT);
+        script.write(3, KEY, PUT);
+        script.node(1).slowDisk(TimeUnit.MILLISECONDS.toNanos(50));
+        script.release();
+
+        assertThat(script.changes(follower, 200)).containsExactly("put a/key=3");
+    }
+
+    @Test
+    void notice_of_a_member_that_missed_the_last_mark_does_not_spare_the_read() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.drop("1>3 subscribe|1>2 replicate");
+        script.untilSynced(follower);
+        script.hold("1>. fetch");
+        script.write(1, KEY, PUT);
+        assertThat(script.changes(follower, 50)).isEmpty();
+
+        script.release();
+        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1");
+    }
+
+    @Test
+    void later_tombstone_on_a_silent_replica_is_found_after_a_local_read() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.node(3).clock().skew(1_000);
+        script.drop("1>3 replicate");
+        script.writeOnly(3, KEY, DELETE);
+        script.pass(MOVE_MILLIS);
+        script.write(1, KEY, PUT.blindly());
+
+        assertThat(script.changes(follower, 100)).containsExactly("put a/key=2", "delete a/key");
+    }
+
+    @Test
+    void conditional_write_is_read_linearizably_although_all_replicas_announce_it() {
+        WatchScript script = new WatchScript();
+        SimFollower follower = script.follow(1);
+        script.hold("1>. fetch");
+        script.write(2, KEY, PUT.conditionally());
+        assertThat(script.changes(follower, 50)).isEmpty();
+
+        script.release();
+        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1");
     }
 
     @Test
