@@ -1,4 +1,4 @@
-"""One node with far more data than memory: cold reads, the start after a crash, and its resident memory."""
+"""One node with far more data than memory: cold reads, the start after a crash, its resident memory, and what it writes."""
 
 import base64
 import contextlib
@@ -6,10 +6,13 @@ import json
 import random
 import re
 import statistics
+import string
 import subprocess
 import time
 import types
 import urllib.request
+import uuid
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -21,7 +24,7 @@ from machine import Failure, Server, ended, free_port, run_client, start_client
 from memory import PATIENCE_SECONDS, SEEDS, STEP_SECONDS, Cgroup, limited, peak_mib
 from report import progress, table
 from settling import settle
-from subjects import Kvorum1, java
+from subjects import Kvorum1, java, metric
 
 ROCKS_READS = Path(__file__).resolve().parents[1] / "disk" / "RocksReads.java"
 VALUE_BYTES = 1024
@@ -36,6 +39,12 @@ CACHED_RATE = 500
 LOGGED_KEYS = 25_000
 # The first million keys.
 PART = "key-0000"
+# So many that a block of the table rarely holds one twice.
+DOCUMENTS = 10_000
+WORDS = 2000
+
+# Takes the number of a write, and returns its value as a JSON string.
+Values = Callable[[int], bytes]
 
 
 class Confined(Kvorum1):
@@ -53,16 +62,59 @@ class Confined(Kvorum1):
     def data(self) -> Path:
         return Path(self.servers[0].directory, self.node(0))
 
+    def table_bytes(self) -> int:
+        return sum(file.stat().st_size for file in self.data().glob("table-*/*"))
 
-def put_random(node: Confined, keys: int, count: int, stride: int = 1) -> None:
-    """Puts so many of the keys from 1 to `keys`, each `stride` behind the last, with values that do not compress."""
+    def written_bytes(self) -> int:
+        """All that the process has sent to the disk, as the kernel counts it."""
+        counters = dict(line.split(": ") for line in Path(f"/proc/{self.servers[0].pid}/io").read_text().splitlines())
+        return int(counters["write_bytes"])
+
+
+def random_text(source: random.Random) -> Values:
+    """Random bytes in base64, like the encrypted or compressed values of an application."""
+    text = base64.b64encode(source.randbytes(16 << 20))
+
+    def value(number: int) -> bytes:
+        at = number * SCATTER % (len(text) - VALUE_BYTES)
+        return b'"%b"' % text[at : at + VALUE_BYTES]
+
+    return value
+
+
+def documents(source: random.Random) -> Values:
+    """Orders in JSON: the same field names, with ids, numbers and words that vary."""
+    words = ["".join(source.choices(string.ascii_lowercase, k=source.randint(3, 9))) for _ in range(WORDS)]
+
+    def text(count: int) -> str:
+        return " ".join(source.choices(words, k=count))
+
+    def order() -> bytes:
+        fields = {
+            "id": str(uuid.UUID(int=source.getrandbits(128))),
+            "created": source.randrange(10**12, 2 * 10**12),
+            "customer": {"name": text(2), "email": f"{text(1)}@{text(1)}.example", "address": text(5)},
+            "items": [{"sku": source.randrange(10**8), "title": text(4), "cents": source.randrange(10**5)} for _ in range(6)],
+            "note": "",
+        }
+        fields["note"] = text(VALUE_BYTES // 4)[: VALUE_BYTES - len(json.dumps(fields))]
+        return json.dumps(json.dumps(fields)).encode()
+
+    orders = [order() for _ in range(DOCUMENTS)]
+    return lambda number: orders[number % DOCUMENTS]
+
+
+VALUES = {"base64": random_text, "json": documents}
+
+
+def put_random(node: Confined, keys: int, count: int, stride: int = 1, values: str = "base64") -> None:
+    """Puts so many of the keys from 1 to `keys`, each `stride` behind the last."""
     seed = next(SEEDS)
-    text = base64.b64encode(random.Random(seed).randbytes(16 << 20))
+    value = VALUES[values](random.Random(seed))
 
     def put(first: int) -> None:
         numbers = range(seed * count + first, seed * count + min(count, first + BATCH_KEYS))
-        places = [(1 + number * stride % keys, number * SCATTER % (len(text) - VALUE_BYTES)) for number in numbers]
-        send(node, [b'{"key":"key-%010d","value":"%b"}' % (key, text[at : at + VALUE_BYTES]) for key, at in places])
+        send(node, [b'{"key":"key-%010d","value":%b}' % (1 + number * stride % keys, value(number)) for number in numbers])
         if first % 500_000 == 0:
             progress(f"{node.name}: {first:,} of {count:,} keys")
 
@@ -173,7 +225,7 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
     def note_peak(after: str) -> None:
         note(f"peak of resident MiB, after {after}", peak_mib(node.servers[0].pid))
 
-    note("GiB on disk", sum(file.stat().st_size for file in node.data().glob("table-*/*")) / 2**30)
+    note("GiB on disk", node.table_bytes() / 2**30)
     note_peak("the load")
     classes = compile_client(options.jar, context.stage.directory("client"))
     by_wrk = note("uniform GET/s, by wrk", cold_reads(node, keys, options))
@@ -195,9 +247,39 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
     table(f"One node in {options.memory_mib} MiB with {keys:,} values of 1 KiB", ["figure", "value"], [*map(list, figures.items())])
 
 
+def load_random_keys(context: Any, keys: int) -> None:
+    """Measures write amplification. The ballast file and the compactions that follow the load count too."""
+    options = context.options
+    with limited(options.memory_mib) as cgroup, context.started(Confined.kind("random", cgroup), java_opts=()) as node:
+        server, value_bytes = node.servers[0], keys * VALUE_BYTES
+        begun, cpu_before = time.monotonic(), server.cpu_seconds()
+        put_random(node, keys, keys, SCATTER, options.random_keys)
+        seconds = time.monotonic() - begun
+        node.require_keys(keys)
+        await_compactions(node)
+        if node.written_bytes() == 0:
+            raise Failure(f"the kernel counted no writes to {node.data()}: name a directory on a disk by --data")
+        figures = {
+            "bytes written per byte of value": node.written_bytes() / value_bytes,
+            "of these, records in the log": metric(node.metrics(), "kvorum_wal_batch_bytes_sum") / value_bytes,
+            "bytes on disk per byte of value": node.table_bytes() / value_bytes,
+            "keys loaded/s": keys / seconds,
+            "processor µs per key": (server.cpu_seconds() - cpu_before) * 1e6 / keys,
+            "peak of resident MiB": peak_mib(server.pid),
+        }
+        context.save(figures)
+        figures["uniform GET/s, by wrk"] = cold_reads(node, keys, options)
+        context.save(figures)
+    title = f"One node in {options.memory_mib} MiB, loading {keys:,} {options.random_keys} values of 1 KiB under random keys"
+    table(title, ["figure", "value"], [*map(list, figures.items())])
+
+
 def run(context: Any) -> None:
     options = context.options
     keys = (options.data_mib << 20) // VALUE_BYTES
+    if options.random_keys:
+        load_random_keys(context, keys)
+        return
     with contextlib.ExitStack() as made:
         kinds = [Confined.kind(name, made.enter_context(limited(options.memory_mib))) for name in ("full", "tenth")]
         node, tenth = made.enter_context(context.started_together(kinds, java_opts=()))
