@@ -47,6 +47,12 @@ public interface Table {
     /** Gives back the room of rows that were replaced or removed. It may take hours, and batches may be applied meanwhile. */
     void compact() throws IOException;
 
+    /**
+     * Lets more changes pile up before they are compacted, until the table is closed. That writes far less, but versions before 0.5.0
+     * would find such a table {@link #isBehind behind}. Called by the thread that applies, and needs no room.
+     */
+    void deferCompactions();
+
     /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
     boolean isBehind();
 

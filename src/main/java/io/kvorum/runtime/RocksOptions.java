@@ -13,6 +13,8 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableColumnFamilyOptionsInterface;
 import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
@@ -21,8 +23,8 @@ import org.rocksdb.WriteOptions;
 /** How RocksDB is set up. One budget covers write buffers, cached rows, indexes and filters. Closed after its database. */
 final class RocksOptions implements AutoCloseable {
     static final int WRITE_BUFFERS = 4;
-    /** Kvorum refuses writes from here on. RocksDB's own stalls would hold up reads too, so they begin later. */
-    static final int MAX_LEVEL0_FILES = 20;
+    /** So many more files may arrive while level 0 waits for its compaction. */
+    private static final int LEVEL0_BACKLOG_FILES = 16;
 
     static final long MAX_COMPACTION_DEBT_BYTES = 16L << 30;
     /** Files and compactions are sized by the volume, so that a small one need not keep most of its space free for them. */
@@ -31,6 +33,13 @@ final class RocksOptions implements AutoCloseable {
     private static final int FILES_PER_COMPACTION = 8;
     private static final int MANIFESTS_PER_FILE = 4;
     private static final int FLUSHES_OF_FIRST_LEVEL = 4;
+    /** Every read probes the filter of each file in level 0, and every scan seeks in each. */
+    private static final int MOST_BUFFERS_OF_FIRST_LEVEL = 20;
+    /** A write buffer also holds a skip list and a filter, so its file is smaller. */
+    private static final int FILE_PERCENT_OF_BUFFER = 83;
+    /** A smaller ratio between levels rewrites less, but keeps more replaced rows: here up to a third of the last level. */
+    private static final int DEFERRED_LEVEL_RATIO = 4;
+
     private static final long MIN_FILE_BYTES = 1L << 20;
 
     private static final long MAX_FILE_BYTES = 64L << 20;
@@ -49,6 +58,8 @@ final class RocksOptions implements AutoCloseable {
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     final long bufferBytes;
     final long compactionBytes;
+
+    private volatile int level0Files = FLUSHES_OF_FIRST_LEVEL;
 
     final Options database;
     /** Kvorum's log has made the rows durable already. */
@@ -85,8 +96,9 @@ final class RocksOptions implements AutoCloseable {
                 .setMaxWriteBufferNumber(WRITE_BUFFERS + 1)
                 // The default is 1 GiB, whatever the volume.
                 .setMaxManifestFileSize(fileBytes / MANIFESTS_PER_FILE)
-                .setLevel0SlowdownWritesTrigger(2 * MAX_LEVEL0_FILES)
-                .setLevel0StopWritesTrigger(3 * MAX_LEVEL0_FILES)
+                .setLevel0FileNumCompactionTrigger(level0Files)
+                .setLevel0SlowdownWritesTrigger(2 * maxLevel0Files())
+                .setLevel0StopWritesTrigger(3 * maxLevel0Files())
                 .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
                 // A file with two kinds of row would overlap all records before its own, and have them rewritten.
                 .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
@@ -109,6 +121,34 @@ final class RocksOptions implements AutoCloseable {
         database.setTablePropertiesCollectorFactory(
                 List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         DELETION_WINDOW, DELETION_WINDOW / 2, 0.5))));
+    }
+
+    /** Kvorum refuses writes from here on. RocksDB's own stalls would hold up reads too, so they begin later. */
+    int maxLevel0Files() {
+        return level0Files + LEVEL0_BACKLOG_FILES;
+    }
+
+    /**
+     * Changes {@link #database}, and returns the same change for an instance that is open.
+     *
+     * <p>Under random keys, each level rewrites a row about as often as half its ratio to the level above, plus once. Small write
+     * buffers make for many levels, unless level 0 collects many flushes. Its compaction also rewrites the whole first level, so each
+     * of the two gets at most half of the room that is reserved for a compaction.
+     */
+    MutableColumnFamilyOptions deferCompactions() {
+        long firstLevelBytes = Math.min(compactionBytes / 2, MOST_BUFFERS_OF_FIRST_LEVEL * bufferBytes);
+        level0Files = (int) (firstLevelBytes * 100 / FILE_PERCENT_OF_BUFFER / bufferBytes);
+        database.setMaxBytesForLevelMultiplier(DEFERRED_LEVEL_RATIO);
+        // The builder's own setter for this option always throws: it passes a double, and expects an int.
+        MutableColumnFamilyOptions.MutableColumnFamilyOptionsBuilder change =
+                MutableColumnFamilyOptions.parse("max_bytes_for_level_multiplier=" + DEFERRED_LEVEL_RATIO);
+        for (MutableColumnFamilyOptionsInterface<?> options : List.<MutableColumnFamilyOptionsInterface<?>>of(database, change)) {
+            options.setLevel0FileNumCompactionTrigger(level0Files);
+            options.setLevel0SlowdownWritesTrigger(2 * maxLevel0Files());
+            options.setLevel0StopWritesTrigger(3 * maxLevel0Files());
+            options.setMaxBytesForLevelBase(firstLevelBytes);
+        }
+        return change.build();
     }
 
     /** Indexes and filters are partitioned and cached, so their memory does not grow with the table. */

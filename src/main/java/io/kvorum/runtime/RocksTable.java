@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.Holder;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -329,10 +330,25 @@ final class RocksTable implements Table {
         sample();
     }
 
+    @Override
+    public void deferCompactions() {
+        try {
+            call(() -> {
+                MutableColumnFamilyOptions deferred = options.deferCompactions();
+                if (writable) {
+                    db.setOptions(deferred);
+                }
+                return null;
+            });
+        } catch (IOException e) {
+            // RocksDB applies options before it saves them, and their file is never read. The next batch reports what is wrong.
+        }
+    }
+
     private void sample() {
         try {
             behind = property("num-immutable-mem-table") >= RocksOptions.WRITE_BUFFERS - 1
-                    || property("num-files-at-level0") >= RocksOptions.MAX_LEVEL0_FILES
+                    || property("num-files-at-level0") >= options.maxLevel0Files()
                     || property("estimate-pending-compaction-bytes") >= RocksOptions.MAX_COMPACTION_DEBT_BYTES;
         } catch (IOException e) {
             // The next batch reports what is wrong.

@@ -2,6 +2,7 @@ package io.kvorum.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.port.DamagedTableException;
@@ -22,6 +23,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -39,6 +41,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RocksTableTest extends TableContract {
     private static final int RECORDS = 2_000;
+    /** So small that the volume of the test does not limit the first level. */
+    private static final int SMALL_BUDGET_BYTES = 2 << 20;
+
+    private static final int DEFERRED_FLUSHES = 24;
 
     @TempDir
     Path directory;
@@ -47,8 +53,12 @@ class RocksTableTest extends TableContract {
 
     @Override
     protected Tables restart() {
+        return restart(16 << 20);
+    }
+
+    private Tables restart(long budgetBytes) {
         close();
-        tables = new RocksTables(directory, 16 << 20);
+        tables = new RocksTables(directory, budgetBytes);
         return tables;
     }
 
@@ -109,6 +119,61 @@ class RocksTableTest extends TableContract {
         close();
 
         assertThat(tables.bytes()).isLessThan(large.length / 4);
+    }
+
+    /** Each flush leaves a file with another state of the same record. */
+    private static void overwriteAndFlush(DiskStore store, int times) throws IOException {
+        for (int i = 0; i < times; i++) {
+            Record held = store.get("k");
+            store.put(held == null ? Versions.first("k", "a", 1, "v") : Versions.after(held, "a", 1, "v"));
+            store.table().flush();
+        }
+    }
+
+    private void awaitCompactionOfRecords() {
+        await().pollInterval(Duration.ofMillis(10)).until(() -> recordsInFiles() == 1);
+    }
+
+    private int recordsInFiles() throws IOException {
+        List<Record> records = new ArrayList<>();
+        try {
+            for (Tables.TableFile each : tables.files(1)) {
+                TableCopy.read(each, records::add, unfinishedFile -> {});
+            }
+        } catch (IOException deletedMeanwhile) {
+            return -1;
+        }
+        return records.size();
+    }
+
+    @Test
+    void before_level_6_compaction_keeps_the_pace_that_older_versions_expect() throws IOException {
+        DiskStore store = DiskStore.create(1, restart(SMALL_BUDGET_BYTES).create(1), "a", new InlineBackground());
+        store.useLevel(5);
+        overwriteAndFlush(store, 1);
+        store = DiskStore.open(1, restart(SMALL_BUDGET_BYTES).open(1), "a", new InlineBackground(), 0);
+
+        overwriteAndFlush(store, 3);
+
+        awaitCompactionOfRecords();
+    }
+
+    @Test
+    void from_level_6_many_flushes_share_a_compaction_also_after_reopening_and_restarts() throws IOException {
+        RocksTable table = (RocksTable) restart(SMALL_BUDGET_BYTES).create(1);
+        DiskStore store = DiskStore.create(1, table, "a", new InlineBackground());
+        store.useLevel(6);
+
+        overwriteAndFlush(store, 8);
+        table.reopen();
+        overwriteAndFlush(store, 8);
+        store = DiskStore.open(1, restart(SMALL_BUDGET_BYTES).open(1), "a", new InlineBackground(), 0);
+        overwriteAndFlush(store, DEFERRED_FLUSHES - 17);
+
+        assertThat(recordsInFiles()).isEqualTo(DEFERRED_FLUSHES - 1);
+        assertThat(store.table().isBehind()).isFalse();
+        overwriteAndFlush(store, 1);
+        awaitCompactionOfRecords();
     }
 
     @Test

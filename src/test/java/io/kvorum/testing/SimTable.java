@@ -173,6 +173,11 @@ public final class SimTable implements Table {
         compactions++;
     }
 
+    @Override
+    public void deferCompactions() {
+        // This table compacts only when it is asked to.
+    }
+
     public int compactions() {
         return compactions;
     }

@@ -101,6 +101,10 @@ public final class DiskStore implements Store {
         }
         DiskStore store = new DiskStore(number, table, summary, readers);
         store.upgradeCursor = table.get(Rows.UPGRADE);
+        if (store.upgradeCursor != null) {
+            // Recovery writes before useLevel is called, and would start the compactions that were deferred.
+            table.deferCompactions();
+        }
         return store;
     }
 
@@ -370,9 +374,10 @@ public final class DiskStore implements Store {
         table.apply(summary.rows());
     }
 
-    /** Begins to upgrade the indexes if the directory's level, which must be durable, keeps out all versions that need the old ones. */
+    /** Begins to upgrade the indexes, and defers compactions, if the directory's level keeps out older versions. It must be durable. */
     public void useLevel(int level) throws IOException {
         if (upgradeCursor == null && level >= Level.RETRYABLE_WRITES.number()) {
+            table.deferCompactions();
             upgradeCursor = size() == 0 ? Rows.NOTHING : Rows.RECORDS;
             table.apply(List.of(new Table.Row(Rows.UPGRADE, upgradeCursor)));
         }

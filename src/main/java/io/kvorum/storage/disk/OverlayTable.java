@@ -104,6 +104,11 @@ final class OverlayTable implements Table {
     }
 
     @Override
+    public void deferCompactions() {
+        table.deferCompactions();
+    }
+
+    @Override
     public boolean isBehind() {
         return table.isBehind();
     }
