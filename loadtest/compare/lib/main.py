@@ -144,6 +144,7 @@ def parser():
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, engines and repair (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
+    add("--random-keys", choices=disk.VALUES, help="disk only loads such values under random keys, and counts the bytes that the node writes")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients and ycsb")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)})")
