@@ -142,7 +142,8 @@ final class RocksOptions implements AutoCloseable {
         // The builder's own setter for this option always throws: it passes a double, and expects an int.
         MutableColumnFamilyOptions.MutableColumnFamilyOptionsBuilder change =
                 MutableColumnFamilyOptions.parse("max_bytes_for_level_multiplier=" + DEFERRED_LEVEL_RATIO);
-        for (MutableColumnFamilyOptionsInterface<?> options : List.<MutableColumnFamilyOptionsInterface<?>>of(database, change)) {
+        for (MutableColumnFamilyOptionsInterface<?> options :
+                List.<MutableColumnFamilyOptionsInterface<?>>of(database, change)) {
             options.setLevel0FileNumCompactionTrigger(level0Files);
             options.setLevel0SlowdownWritesTrigger(2 * maxLevel0Files());
             options.setLevel0StopWritesTrigger(3 * maxLevel0Files());

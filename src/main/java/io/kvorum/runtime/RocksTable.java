@@ -341,7 +341,8 @@ final class RocksTable implements Table {
                 return null;
             });
         } catch (IOException e) {
-            // RocksDB applies options before it saves them, and their file is never read. The next batch reports what is wrong.
+            // RocksDB applies options before it saves them, and their file is never read. The next batch reports what
+            // is wrong.
         }
     }
 
