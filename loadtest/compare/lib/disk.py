@@ -259,9 +259,11 @@ def load_random_keys(context: Any, keys: int) -> None:
         await_compactions(node)
         if node.written_bytes() == 0:
             raise Failure(f"the kernel counted no writes to {node.data()}: name a directory on a disk by --data")
+        logged_bytes = metric(node.metrics(), "kvorum_wal_batch_bytes_sum")
         figures = {
             "bytes written per byte of value": node.written_bytes() / value_bytes,
-            "of these, records in the log": metric(node.metrics(), "kvorum_wal_batch_bytes_sum") / value_bytes,
+            "of these, records in the log": logged_bytes / value_bytes,
+            "KiB per group commit": logged_bytes / node.fsyncs() / 1024,
             "bytes on disk per byte of value": node.table_bytes() / value_bytes,
             "keys loaded/s": keys / seconds,
             "processor µs per key": (server.cpu_seconds() - cpu_before) * 1e6 / keys,

@@ -28,6 +28,9 @@ final class SegmentWriter {
     /** Behind a larger batch no space is made: to write so many bytes twice costs more than to make the file longer. */
     private static final int LARGE_BYTES = 64 * 1024;
 
+    /** About so many recent batches count in {@link #averageBytes}. */
+    private static final int AVERAGED_BATCHES = 16;
+
     /** A commit line is shorter. */
     private static final int COMMIT_LINE_BYTES = 160;
 
@@ -46,6 +49,9 @@ final class SegmentWriter {
     private volatile long fileEnd;
     /** The length at which the next segment begins. */
     private long fullAt;
+
+    /** A bulk load has a small batch now and then. Space made behind it would be overwritten by large ones. */
+    private long averageBytes;
 
     private long lastCommit;
     private long syncedCommit;
@@ -210,6 +216,7 @@ final class SegmentWriter {
 
     private void advance(int written) {
         offset += written;
+        averageBytes += (written - averageBytes) / AVERAGED_BATCHES;
         lastCommit++;
         hasBatches = true;
     }
@@ -247,7 +254,7 @@ final class SegmentWriter {
             return;
         }
         fileEnd = end;
-        if (batch.length <= LARGE_BYTES && emptyLines.mayTry()) {
+        if (Math.max(batch.length, averageBytes) <= LARGE_BYTES && emptyLines.mayTry()) {
             fileEnd = emptyLines.write(file, end, Math.min(end + settings.spaceBytes(), fullAt));
         }
     }

@@ -268,6 +268,24 @@ class StorageEngineTest {
     }
 
     @Test
+    void a_small_batch_among_large_ones_leaves_no_space_until_small_ones_prevail() {
+        for (int i = 0; i < 6; i++) {
+            rig.put("large" + i, "x".repeat(250_000));
+        }
+        rig.put("small", "v");
+        assertThat(hasSpace()).isFalse();
+
+        for (int i = 0; i < 6; i++) {
+            rig.put("small", "v");
+        }
+        assertThat(hasSpace()).isTrue();
+    }
+
+    private boolean hasSpace() {
+        return rig.disk.files().values().stream().anyMatch(file -> new String(file, UTF_8).endsWith("\n\n"));
+    }
+
+    @Test
     void siblings_pile_up_to_the_limit_and_a_covering_write_clears_them() {
         StorageSettings base = StorageRig.settings();
         StorageSettings siblings = new StorageSettings(
