@@ -13,6 +13,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.Waits;
 import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -49,6 +50,8 @@ final class ReadCoordination {
     private BlockingRepair blocking;
     /** Null but for a monotonic read. */
     private ReplicaObserver observer;
+    /** Whether the read ends at once if a round wrote this node's own record. */
+    private boolean yieldsToRounds;
     /** What keeps this node from answering: it says more than that others are down. */
     private Throwable ownFailure;
 
@@ -89,6 +92,12 @@ final class ReadCoordination {
         return this;
     }
 
+    /** Has the read ask nobody else if a round wrote this node's own record. It then yields that record, which no client may be told. */
+    ReadCoordination yieldingToRounds(boolean yields) {
+        yieldsToRounds = yields;
+        return this;
+    }
+
     Future<ReadAnswer> start() {
         shared.deferred().requestBegan();
         answer.future().onComplete(ended -> shared.deferred().requestEnded());
@@ -120,6 +129,11 @@ final class ReadCoordination {
 
     private void looked(Replicas.Look look) {
         own = look;
+        if (yieldsToRounds && isWrittenByRound(look.record())) {
+            decided = true;
+            complete(new ReadAnswer(request.key(), look.record().versioned(), null));
+            return;
+        }
         if (look.heldBack() == 0) {
             ask();
             return;
@@ -133,6 +147,12 @@ final class ReadCoordination {
             // What this node holds, the others need not send.
             guarded(() -> look(Long.MAX_VALUE));
         });
+    }
+
+    /** A promise without its write does not count: the read repair has to spread it, which no look does for this node's own. */
+    private boolean isWrittenByRound(Record recordOrNull) {
+        Versioned state = recordOrNull == null ? Versioned.empty() : recordOrNull.versioned();
+        return settings.goesByRounds(state) && state.promised().equals(state.maxTimestamp());
     }
 
     private void ask() {

@@ -105,7 +105,8 @@ final class ReadPath {
         checks.requireTime(request.deadlineNanos());
         ReadCoordination read = new ReadCoordination(
                         request, askingOrder(quorum.nodes(), reads.pace()), quorum, asOf, settings, ports, reads)
-                .monotonic(observer);
+                .monotonic(observer)
+                .yieldingToRounds(heedsPromises && observer == null && canSkipReplicas(request, quorum));
         return read.start().transform((answer, failure) -> {
             if (failure != null && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);
@@ -127,6 +128,16 @@ final class ReadPath {
                     ? readFromReplicas(request, heedsPromises, observer)
                     : Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()));
         });
+    }
+
+    /** Whether a linearizable read alone will do for a reserved key. With a replica down, the plain read says first whether R can answer. */
+    private boolean canSkipReplicas(ReadRequest request, Quorum quorum) {
+        for (String node : quorum.nodes()) {
+            if (!ports.replicas().admits(node)) {
+                return false;
+            }
+        }
+        return isMetByMajority(request.r());
     }
 
     /**

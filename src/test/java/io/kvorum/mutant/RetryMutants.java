@@ -36,6 +36,13 @@ final class RetryMutants {
                     .caughtByTest(
                             SCHEDULES + "late_twin_of_a_refused_take_leaves_the_next_token",
                             "the first attempt must arrive last"),
+            Mutant.of(
+                            "replaced-round-not-applied",
+                            "A write whose receipt a plain copy has replaced counts as not applied.")
+                    .in(BATCH, "found.context().covers(last.dot())", "false")
+                    .caughtByTest(
+                            "sim.paxos.LoneCallerSchedulesTest#write_that_stood_before_a_plain_copy_replaced_it_stays_unknown",
+                            "a read and a plain copy must come between two rounds of one attempt"),
             Mutant.of("any-refusal-ends-doubt", "A client takes the refusal of a repeat for that of the whole call.")
                     .in(WRITE, "doubtful == 0 || VERDICTS.contains(code)", "code != null")
                     .caughtByTest(

@@ -124,6 +124,11 @@ final class RoundMutants {
                     .caughtByTest(
                             COMBINED + "#combined_step_that_fails_leaves_no_hint",
                             "the home must miss a write, and then reach nobody"),
+            Mutant.of("idle-home-combines-any-write", "An idle home combines a write that its client cannot repeat.")
+                    .in("replication/paxos/Combining.java", "change.isRepeatable() && ", "")
+                    .caughtByTest(
+                            "sim.paxos.LoneCallerSchedulesTest#write_that_may_not_be_repeatable_is_refused_definitely",
+                            "an unknown outcome breaks no guarantee"),
             Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
                     .in(
                             QUEUES,

@@ -29,6 +29,11 @@ interface Change {
         return false;
     }
 
+    /** Whether every client of this change can send its write again, and so learn an outcome that this node cannot tell. */
+    default boolean isRepeatable() {
+        return false;
+    }
+
     /** Until when a plain write of the key could show itself again: one that the round found, or a request's own first attempt. */
     long plainUntilMillis(Versioned found);
 

@@ -12,11 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether a round sends both its steps as {@linkplain Step#combined one}. Such a round can no longer tell its client that nothing
- * was written if the other replicas turn out to be gone. So it is for a busy home whose replicas all take writes. Used on the
- * coordinator's loop.
+ * was written if the other replicas turn out to be gone. So it is for a home whose replicas all take writes, and which is busy or has
+ * clients that can repeat theirs. Used on the coordinator's loop.
  */
 final class Combining {
     /** A round that has waited so long for one particular replica starts over in two steps. */
@@ -30,6 +31,9 @@ final class Combining {
 
     /** A TTL counts from the home's clock alone, so a clock that is further ahead would cut it short. */
     private static final long MOST_AHEAD_MILLIS = 2;
+
+    /** By so much the home's own vote may take longer than a peer's, before two steps without the home count as faster. */
+    private static final long MOST_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final String self;
     private final int leastBusyKeys;
@@ -46,6 +50,12 @@ final class Combining {
     private final Map<String, Long> nextProbeNanos = new HashMap<>();
     private long pausedUntilNanos;
 
+    /** How long the last vote of a peer took that needed its disk. */
+    private long peerVoteNanos;
+
+    /** Whether this node's last such vote was about as fast. */
+    private boolean keepsUp = true;
+
     Combining(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, KeyQueues queues) {
         this.self = settings.self();
         this.leastBusyKeys = settings.busy().writes();
@@ -56,13 +66,13 @@ final class Combining {
         capable.add(self);
     }
 
-    boolean suits(String key, VoteGate.Electorate electorate) {
+    boolean suits(String key, Change change, VoteGate.Electorate electorate) {
         List<String> nodes = electorate.nodes();
         if (electorate.layout().isMoving()
                 || electorate.layout().spec().n() != REPLICAS
                 || nodes.size() != REPLICAS
                 || !nodes.get(0).equals(self)
-                || queues.busyKeys() < leastBusyKeys
+                || !isWorthwhile(change)
                 || !ports.isOver(pausedUntilNanos)) {
             return false;
         }
@@ -81,6 +91,11 @@ final class Combining {
         return all;
     }
 
+    /** A busy node saves calls. Any other saves only time, and none if its disk is slow, which a round of two steps can do without. */
+    private boolean isWorthwhile(Change change) {
+        return queues.busyKeys() >= leastBusyKeys || (change.isRepeatable() && keepsUp);
+    }
+
     private void probe(String node, Step probe) {
         Long due = nextProbeNanos.get(node);
         if (due == null || ports.isOver(due)) {
@@ -93,9 +108,12 @@ final class Combining {
         }
     }
 
-    /** To be told every vote. */
-    void heard(String node, Step step, Vote vote) {
+    /** To be told every vote, and how long it took. */
+    void heard(String node, Step step, Vote vote, long tookNanos) {
         if (vote.isYes()) {
+            if (!step.isLook()) {
+                timed(node, tookNanos);
+            }
             if (vote.clockMillis() - ports.clock().wallMillis() > MOST_AHEAD_MILLIS) {
                 healthy.remove(node);
             } else if (step.record() != null) {
@@ -110,8 +128,18 @@ final class Combining {
         }
     }
 
+    private void timed(String node, long tookNanos) {
+        if (node.equals(self)) {
+            keepsUp = tookNanos <= peerVoteNanos + MOST_BEHIND_NANOS;
+        } else {
+            peerVoteNanos = tookNanos;
+        }
+    }
+
     /** A round has run out of patience, and the next ones probably would. */
     void pause() {
+        // A disk that hangs casts no vote that could show it.
+        keepsUp = false;
         pausedUntilNanos = ports.nanosIn(PAUSE_MILLIS);
     }
 }

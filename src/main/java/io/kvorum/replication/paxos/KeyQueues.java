@@ -99,6 +99,8 @@ public final class KeyQueues {
         private int borrowersDue = COUNT_ANEW;
         /** The result of the last round since the key became busy; null before. */
         private ReadAnswer decided;
+        /** What has to end before the turn is passed on. */
+        private Future<?> lingering = Future.succeededFuture();
 
         void add(Waiter waiter) {
             (waiter.sharing instanceof Borrower ? borrowers : all).add(waiter);
@@ -219,6 +221,11 @@ public final class KeyQueues {
                         turn instanceof Own own ? run(key, own, work.apply(own.batch())) : Future.succeededFuture());
     }
 
+    /** Lets the request that has the key's turn keep it until this has ended, even if it is answered before. */
+    void keepTurnDuring(String key, Future<?> work) {
+        waiting.get(key).lingering = work;
+    }
+
     /** Whether some request has the key's turn. */
     boolean isBusy(String key) {
         return waiting.containsKey(key);
@@ -238,7 +245,7 @@ public final class KeyQueues {
 
     private <T> Future<T> run(String key, Own turn, Work<T> work) {
         return Coordinator.guarded(() -> work.run(decided -> share(key, turn.sharers(), decided)))
-                .onComplete(ended -> leave(key));
+                .onComplete(ended -> waiting.get(key).lingering.onComplete(over -> leave(key)));
     }
 
     private void share(String key, List<Waiter> sharers, ReadAnswer decided) {

@@ -219,7 +219,7 @@ public final class Proposer implements Rounds {
 
     @Override
     public Future<ReadAnswer> read(String key, long deadlineNanos) {
-        return linearizableReads.read(key, deadlineNanos, () -> readOnce(key, home(key), deadlineNanos));
+        return linearizableReads.read(key, deadlineNanos, () -> readOnce(key, RoundCoordination::look, deadlineNanos));
     }
 
     @Override
@@ -227,7 +227,8 @@ public final class Proposer implements Rounds {
         if (reservedReads.isBusy(key) && crowded.add(key)) {
             ports.scheduler().after(BorrowedTurns.BUSY_MILLIS, () -> crowded.remove(key));
         }
-        return reservedReads.read(key, deadlineNanos, () -> readOnce(key, home(key), deadlineNanos));
+        return reservedReads.read(
+                key, deadlineNanos, () -> readOnce(key, RoundCoordination::lookAndRepair, deadlineNanos));
     }
 
     @Override
@@ -239,13 +240,15 @@ public final class Proposer implements Rounds {
      * Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
      * then queues behind it.
      */
-    private Future<ReadAnswer> readOnce(String key, String home, long deadlineNanos) {
+    private Future<ReadAnswer> readOnce(
+            String key, Function<RoundCoordination, Future<ReadAnswer>> look, long deadlineNanos) {
+        String home = home(key);
         return withMemory(
                         key,
                         deadlineNanos,
                         own -> isInRound(own)
                                 ? Future.<ReadAnswer>succeededFuture()
-                                : reading(key, deadlineNanos).look())
+                                : look.apply(reading(key, deadlineNanos)))
                 .compose(settled -> {
                     if (settled != null) {
                         return Future.succeededFuture(settled);
@@ -260,7 +263,7 @@ public final class Proposer implements Rounds {
                                     return readHere(key, deadlineNanos);
                                 }
                                 return told.map(Future::succeededFuture)
-                                        .orElseGet(() -> readOnce(key, home(key), deadlineNanos));
+                                        .orElseGet(() -> readOnce(key, look, deadlineNanos));
                             });
                 });
     }

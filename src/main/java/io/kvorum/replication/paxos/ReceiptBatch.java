@@ -8,6 +8,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.version.Acceptor;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
@@ -54,8 +55,13 @@ final class ReceiptBatch implements Change {
         /** By the latest round; null if that has a {@link #failure} instead, or there was no round. */
         private Receipt receipt;
 
+        /** The last write of each state that a round of this batch has proposed with this write applied. */
+        private final List<Sibling> proposed = new ArrayList<>(1);
+
         private KvorumException failure;
         private boolean mayBeWritten;
+        /** Whether this attempt may have taken effect before the latest round, even if that finds no receipt. */
+        private boolean isInDoubt;
 
         Entry(PendingWrite write) {
             this.write = write;
@@ -71,6 +77,17 @@ final class ReceiptBatch implements Change {
 
         boolean isApplied() {
             return receipt != null && receipt.applied();
+        }
+
+        /**
+         * Whether an earlier round of this attempt may have been chosen. A plain write can replace its receipt, but only a purge removes
+         * its dot from the context of a majority. If it was not chosen, it never will be once the present round is.
+         */
+        boolean mayHaveStood(Versioned found, long floorMillis) {
+            return write.sent() != null
+                    || proposed.stream()
+                            .anyMatch(last -> found.context().covers(last.dot())
+                                    || Acceptor.isBelowFloor(last.timestamp(), floorMillis));
         }
     }
 
@@ -128,6 +145,7 @@ final class ReceiptBatch implements Change {
                 entry.write.refuseIfAbandoned();
             }
             if (entry.write.isOpen()) {
+                entry.isInDoubt = entry.mayHaveStood(found, floorMillis);
                 last = judge(entry, receipts, last, dots.get(i), round, nowMillis);
                 entry.mayBeWritten |= entry.isApplied();
                 if (entry.attempt.done() != null) {
@@ -136,9 +154,13 @@ final class ReceiptBatch implements Change {
             }
         }
         dots = null;
-        return receipts.attachTo(
-                found.afterRound(round, last == null ? new Sibling(Dot.NONE, round, null) : last),
-                nowMillis - keepMillis);
+        Versioned next = found.afterRound(round, last == null ? new Sibling(Dot.NONE, round, null) : last);
+        for (Entry entry : entries) {
+            if (entry.isApplied()) {
+                entry.proposed.add(next.last());
+            }
+        }
+        return receipts.attachTo(next, nowMillis - keepMillis);
     }
 
     /** Yields the key's last write afterwards. */
@@ -204,7 +226,7 @@ final class ReceiptBatch implements Change {
                 ? "The write's id is " + ageMillis + " ms old, and outcomes are kept for " + keepMillis
                         + " ms (is the client's clock right?)"
                 : "A concurrent write to the key overlapped this one after its id was issued";
-        return entry.attempt.first() && !entry.mayBeWritten
+        return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
                         FailureCode.ID_TOO_OLD,
                         why + ". This attempt was not applied; send the write again with a new id")
@@ -222,6 +244,12 @@ final class ReceiptBatch implements Change {
     @Override
     public boolean hasReceipts() {
         return true;
+    }
+
+    /** A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it. */
+    @Override
+    public boolean isRepeatable() {
+        return !anyOpen(entry -> entry.request.forwarded());
     }
 
     @Override

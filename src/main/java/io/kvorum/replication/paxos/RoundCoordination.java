@@ -59,6 +59,9 @@ final class RoundCoordination {
 
     private Scheduler.Cancellable silenceCheck = () -> {};
 
+    /** Null but for the look of a plain read. */
+    private LookRepair repair;
+
     private int failedRounds;
     private String obstacle = "too few replicas answered in time";
 
@@ -105,6 +108,14 @@ final class RoundCoordination {
         return start(() -> look(() -> answer.tryComplete(null)));
     }
 
+    /** As {@link #look}, for a plain read, which also repairs stale replicas. */
+    Future<ReadAnswer> lookAndRepair() {
+        return start(() -> {
+            repair = new LookRepair(key, electorate.nodes(), settings, ports);
+            look(() -> answer.tryComplete(null));
+        });
+    }
+
     /** Yields the join of what a majority holds, settled or not. No client may be told that. */
     Future<Versioned> peek() {
         return start(this::peekOnce).map(ReadAnswer::versioned);
@@ -141,7 +152,7 @@ final class RoundCoordination {
         return start(() -> {
             if (failedRounds == 0
                     && !proposal.mayBeWritten()
-                    && shared.combining().suits(key, electorate)) {
+                    && shared.combining().suits(key, proposal, electorate)) {
                 reserveHere();
             } else {
                 reserve();
@@ -289,10 +300,36 @@ final class RoundCoordination {
             promised.tryComplete();
             return Future.succeededFuture(vote);
         });
+        Promise<Vote> own = Promise.promise();
         collect(
                 quorum,
-                node -> (node.equals(settings.self()) ? oncePromised : atOnce).apply(node),
-                votes -> judge(write, votes, this::reserve, met -> written(next, met)));
+                node -> node.equals(settings.self())
+                        ? oncePromised.apply(node).onSuccess(own::complete)
+                        : atOnce.apply(node),
+                votes -> judge(write, votes, this::reserve, met -> {
+                    keepTurnUntil(own.future());
+                    written(next, met);
+                }));
+    }
+
+    /**
+     * The other replicas can choose a combined write before this one has stored it. Until then, the key's next write would take its
+     * condition for failed and look first, and a read would need a round to close the promise.
+     */
+    private void keepTurnUntil(Future<Vote> own) {
+        if (own.isComplete()) {
+            return;
+        }
+        Promise<Void> over = Promise.promise();
+        Scheduler.Cancellable limit = ports.scheduler().after(Combining.PATIENCE_MILLIS, () -> {
+            shared.combining().pause();
+            over.tryComplete();
+        });
+        own.onComplete(stored -> {
+            limit.cancel();
+            over.tryComplete();
+        });
+        shared.queues().keepTurnDuring(key, over.future());
     }
 
     /** The round now depends on a single replica, which a round of two steps never does. */
@@ -351,9 +388,11 @@ final class RoundCoordination {
 
     /** A call that fails yields a failed vote. */
     private Future<Vote> send(String node, Step step) {
+        long sentNanos = ports.clock().nanoTime();
         return shared.vote(node, step, ports.nanosIn(settings.peerTimeoutMillis()))
                 .transform((said, failure) -> {
                     Vote vote = failure == null ? said : Vote.failed(failure);
+                    shared.combining().heard(node, step, vote, ports.clock().nanoTime() - sentNanos);
                     note(node, step, vote);
                     return Future.succeededFuture(vote);
                 });
@@ -382,7 +421,9 @@ final class RoundCoordination {
 
     /** What matters of a vote even when it comes too late to count. */
     private void note(String node, Step step, Vote vote) {
-        shared.combining().heard(node, step, vote);
+        if (repair != null) {
+            repair.heard(node, vote);
+        }
         if (vote.later() != null) {
             obstacle = node + " has seen a later round or write, at " + vote.later();
             shared.time().observe(vote.later());

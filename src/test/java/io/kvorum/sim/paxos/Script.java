@@ -52,12 +52,16 @@ public final class Script {
 
     /** Kinds of calls between nodes. */
     enum Calls {
+        /** Looks, and the first step of a round. */
+        LOOKS_AND_PROMISES("/internal/vote", "\nnull\n"),
         /** The second step of a round. */
         WRITES("/internal/vote", "\"siblings\""),
         /** Combined steps, and the probes for them. */
         COMBINED("/internal/vote", "\"after"),
         /** Plain writes, redelivery and repair. */
         COPIES("/internal/replicate", ""),
+        /** Plain reads. */
+        FETCHES("/internal/fetch", ""),
         /** The second step of the purge. */
         REMOVALS("/internal/purge", ""),
         /** The second step of the purge of reserved keys. */
@@ -115,6 +119,15 @@ public final class Script {
         /** Lets time pass until the answer is there. */
         Told answer() {
             until("an answer", () -> told != null);
+            return told;
+        }
+
+        /** The same, but at most a millisecond passes after the answer, which must come within so many. */
+        Told answerWithin(long millis) {
+            for (int passed = 0; told == null && passed < millis; passed++) {
+                pass(1);
+            }
+            assertThat(told).as("the answer after %d ms", millis).isNotNull();
             return told;
         }
     }
@@ -205,6 +218,13 @@ public final class Script {
         Pending pending = new Pending();
         client.attempt(coordinator, KEY, asked, fields, true, told -> pending.told = told);
         pass(MOVE_MILLIS);
+        return pending;
+    }
+
+    /** Sends an attempt as a client does, and lets no time pass. */
+    Pending attemptAsClient(SimNode coordinator, Asked asked, RequestOptions fields) {
+        Pending pending = new Pending();
+        client.attempt(coordinator, KEY, asked, fields, false, told -> pending.told = told);
         return pending;
     }
 
