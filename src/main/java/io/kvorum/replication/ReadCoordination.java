@@ -19,6 +19,7 @@ import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * One read under way. R replicas are asked, and another one for each that fails or takes longer than is usual; the client
@@ -51,7 +52,7 @@ final class ReadCoordination {
     /** Null but for a monotonic read. */
     private ReplicaObserver observer;
     /** Whether the read ends at once if a round wrote this node's own record. */
-    private boolean yieldsToRounds;
+    private BooleanSupplier yieldsToRounds = () -> false;
     /** What keeps this node from answering: it says more than that others are down. */
     private Throwable ownFailure;
 
@@ -93,7 +94,7 @@ final class ReadCoordination {
     }
 
     /** Has the read ask nobody else if a round wrote this node's own record. It then yields that record, which no client may be told. */
-    ReadCoordination yieldingToRounds(boolean yields) {
+    ReadCoordination yieldingToRounds(BooleanSupplier yields) {
         yieldsToRounds = yields;
         return this;
     }
@@ -129,7 +130,7 @@ final class ReadCoordination {
 
     private void looked(Replicas.Look look) {
         own = look;
-        if (yieldsToRounds && isWrittenByRound(look.record())) {
+        if (isWrittenByRound(look.record()) && yieldsToRounds.getAsBoolean()) {
             decided = true;
             complete(new ReadAnswer(request.key(), look.record().versioned(), null));
             return;

@@ -106,7 +106,7 @@ final class ReadPath {
         ReadCoordination read = new ReadCoordination(
                         request, askingOrder(quorum.nodes(), reads.pace()), quorum, asOf, settings, ports, reads)
                 .monotonic(observer)
-                .yieldingToRounds(heedsPromises && observer == null && canSkipReplicas(request, quorum));
+                .yieldingToRounds(() -> heedsPromises && observer == null && canSkipReplicas(request, quorum));
         return read.start().transform((answer, failure) -> {
             if (failure != null && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);

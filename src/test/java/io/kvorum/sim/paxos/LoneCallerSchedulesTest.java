@@ -217,7 +217,7 @@ class LoneCallerSchedulesTest {
 
     @Test
     void home_with_a_slow_disk_leaves_most_rounds_to_the_others() {
-        home.slowDisk(150 * MILLI);
+        home.slowDisk(80 * MILLI);
         int late = 0;
 
         for (int i = 0; i < 20; i++) {
