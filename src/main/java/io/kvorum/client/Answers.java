@@ -31,7 +31,11 @@ final class Answers {
 
     private Answers() {}
 
-    /** @param documents those of this answer */
+    /**
+     * Reads the response to a get.
+     *
+     * @param documents those of this answer
+     */
     static GetResult get(JsonObject answer, Documents documents) {
         List<SiblingView> siblings = siblings(answer, documents);
         if (siblings.isEmpty()) {
@@ -56,7 +60,11 @@ final class Answers {
                 answer);
     }
 
-    /** @param documents those of this answer */
+    /**
+     * Reads the response to a put.
+     *
+     * @param documents those of this answer
+     */
     static PutResult put(JsonObject answer, Documents documents) {
         return new PutResult(
                 required(answer, "key"),
@@ -82,7 +90,11 @@ final class Answers {
                 answer);
     }
 
-    /** @param documents those of this answer */
+    /**
+     * Reads one page of a list.
+     *
+     * @param documents those of this answer
+     */
     static KeyPage page(JsonObject answer, Documents documents) {
         JsonArray listed = answer.getJsonArray("keys");
         List<KeyEntry> entries = new ArrayList<>(listed.size());
@@ -157,21 +169,21 @@ final class Answers {
         String detail = textOr(problem, "detail", title);
         Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
         if (write && outcome(problem, code, found) == Outcome.UNKNOWN) {
-            return new UnknownOutcomeException(failure);
+            return Exceptions.unknownOutcome(failure);
         }
         if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
-            return new ConditionFailedException(
+            return Exceptions.conditionFailed(
                     failure, etag(problem), textOr(problem, "context", null), number(problem), expiresOrNull(problem));
         }
         if (found == FailureCode.MEMBER_CONFLICT.status()) {
-            return new ConflictException(failure);
+            return Exceptions.conflict(failure);
         }
         boolean mayPass = found >= 500
                 && found != FailureCode.NOT_IMPLEMENTED.status()
                 && !code.equals(FailureCode.QUOTA_EXCEEDED.code());
         return mayPass || found == FailureCode.REQUEST_TIMEOUT.status()
-                ? new UnavailableException(failure)
-                : new RejectedException(failure);
+                ? Exceptions.unavailable(failure)
+                : Exceptions.rejected(failure);
     }
 
     /** The member {@code value}; null unless it is a whole number of 64 bits. */
@@ -262,7 +274,7 @@ final class Answers {
 
     static Replicas replicas(JsonObject answer) {
         JsonObject json = answer.getJsonObject("replicas");
-        return json == null ? null : Replicas.parse(json);
+        return json == null ? null : parseReplicas(json);
     }
 
     static String required(JsonObject json, String member) {
@@ -276,5 +288,17 @@ final class Answers {
     /** The member's text, null when absent. {@code JsonObject.getString} would make texts of anything. */
     static String text(JsonObject json, String member) {
         return (String) json.getValue(member);
+    }
+
+    static Replicas parseReplicas(JsonObject json) {
+        boolean write = json.containsKey("acked");
+        JsonArray names = json.getJsonArray(write ? "ackedBy" : "answeredBy", new JsonArray());
+        return new Replicas(
+                json.getInteger("n", 0),
+                json.getInteger("required", 0),
+                json.getInteger("asked", 0),
+                json.getInteger(write ? "acked" : "answered", 0),
+                names.stream().map(String.class::cast).toList(),
+                json.getBoolean("strict", false));
     }
 }

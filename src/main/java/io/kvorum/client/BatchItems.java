@@ -45,7 +45,11 @@ final class BatchItems {
                 + (request.value() == null ? 0 : request.value().bytes().length);
     }
 
-    /** @param timeoutMs the node's deadline; null for its default */
+    /**
+     * Renders one attempt of a request as an item.
+     *
+     * @param timeoutMs the node's deadline; null for its default
+     */
     static byte[] json(KvRequest request, RequestOptions attempt, Long timeoutMs) {
         Value value = request.value();
         PlainJson json = new PlainJson(

@@ -48,7 +48,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         void giveUp(KvClientException failure) {
             boolean hidesDoubt = state.isInDoubt() && !(failure instanceof UnknownOutcomeException);
             outcome = BatchOutcome.failed(
-                    request.key(), hidesDoubt ? failure.afterSentWrite() : request.failure(failure));
+                    request.key(), hidesDoubt ? Exceptions.afterSentWrite(failure) : request.failure(failure));
         }
     }
 

@@ -58,6 +58,11 @@ final class ClientTls {
         return options;
     }
 
+    /** Whether the client may present a certificate. An {@code SSLContext} does not tell whether it has one. */
+    static boolean mayShowCertificate(Credentials credentials) {
+        return credentials.certificate() != null || credentials.sslContext() != null;
+    }
+
     /** Reads them when Vert.x prepares the first TLS connection, so that a client of plain HTTP does not pay for it. */
     private static final class JdkAuthorities implements TrustOptions {
         @Override

@@ -27,7 +27,11 @@ final class Connector {
         this.nanoTime = nanoTime;
     }
 
-    /** @param options with a connect timeout, which holds for all addresses together. Their server is set to the address of a name */
+    /**
+     * Opens a request on a connection to the host.
+     *
+     * @param options with a connect timeout, which holds for all addresses together. Their server is set to the address of a name
+     */
     Future<HttpClientRequest> request(RequestOptions options) {
         if (AddressCache.isLiteral(options.getHost())) {
             return http.request(options);

@@ -51,12 +51,7 @@ public record Credentials(
 
     /** Returns whether an endpoint given as {@code host:port} uses HTTPS. */
     public boolean impliesTls() {
-        return authorities != null || mayShowCertificate();
-    }
-
-    /** An {@code SSLContext} does not tell whether it has one. */
-    boolean mayShowCertificate() {
-        return certificate != null || sslContext != null;
+        return authorities != null || certificate != null || sslContext != null;
     }
 
     Credentials withSslContext(SSLContext context) {

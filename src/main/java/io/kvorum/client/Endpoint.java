@@ -24,7 +24,11 @@ record Endpoint(boolean ssl, String host, int port, String prefix) {
         return parse(text, false);
     }
 
-    /** @param impliesTls whether {@code host:port} means https */
+    /**
+     * Parses a URL or {@code host:port}.
+     *
+     * @param impliesTls whether {@code host:port} means https
+     */
     static Endpoint parse(String text, boolean impliesTls) {
         try {
             URI uri = new URI(text.contains("://") ? text : (impliesTls ? "https://" : "http://") + text);

@@ -99,7 +99,11 @@ final class Endpoints {
         return inOrder(configured);
     }
 
-    /** @param preferred all endpoints, in the order for those that work */
+    /**
+     * Returns the endpoints in the order in which a call should try them.
+     *
+     * @param preferred all endpoints, in the order for those that work
+     */
     List<Endpoint> inOrder(List<Endpoint> preferred) {
         return inOrder(preferred, muchSlower);
     }

@@ -38,7 +38,7 @@ final class FailureLog {
             handshake = failure;
             add(endpoint, Handshakes.explain(endpoint, failure));
         } else {
-            add(endpoint, HttpExchange.reason(failure));
+            add(endpoint, reason(failure));
         }
     }
 
@@ -51,13 +51,17 @@ final class FailureLog {
         return foundQueueFull;
     }
 
-    /** @param sentence begins the message if no node has said anything */
+    /**
+     * Returns the failure to report when no attempt has succeeded.
+     *
+     * @param sentence begins the message if no node has said anything
+     */
     KvClientException summary(boolean inDoubt, String sentence, String requestId) {
         String all = String.join("; ", troubles.values());
         if (!inDoubt) {
             return refusal != null
                     ? refusal
-                    : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, sentence + all + advice())
+                    : Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, sentence + all + advice())
                             .from(requestId)
                             .because(handshake));
         }
@@ -65,8 +69,8 @@ final class FailureLog {
             return unknown;
         }
         return refusal != null && all.isEmpty()
-                ? refusal.afterSentWrite()
-                : new UnknownOutcomeException(Failure.ofSentWrite(all).from(requestId));
+                ? Exceptions.afterSentWrite(refusal)
+                : Exceptions.unknownOutcome(Failure.ofSentWrite(all).from(requestId));
     }
 
     private String advice() {
@@ -76,5 +80,10 @@ final class FailureLog {
         return options.batching()
                 ? ". Make fewer calls at once, or raise waitQueue"
                 : ". Turn on batching in KvClientOptions, make fewer calls at once, or raise waitQueue";
+    }
+
+    static String reason(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
     }
 }

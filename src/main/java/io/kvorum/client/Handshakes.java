@@ -67,7 +67,7 @@ final class Handshakes {
         String detail = refusal.detail()
                 + ". A client certificate is only accepted over https, and must be issued by a CA in the"
                 + " node's tls.authoritiesFile or tls.clientAuthoritiesFile";
-        return new RejectedException(new Failure(
+        return Exceptions.rejected(new Failure(
                 refusal.codeText(),
                 refusal.status(),
                 detail,

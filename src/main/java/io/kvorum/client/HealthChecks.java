@@ -157,7 +157,7 @@ final class HealthChecks {
                 if (report.failed()) {
                     // A failed handshake says nothing against the connections that are open.
                     if (!Handshakes.failed(report.cause())) {
-                        cutOff(HttpExchange.reason(report.cause()));
+                        cutOff(FailureLog.reason(report.cause()));
                     }
                     return;
                 }

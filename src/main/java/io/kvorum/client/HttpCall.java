@@ -38,6 +38,8 @@ record HttpCall<T>(
         Buffer body,
         boolean write,
         Function<Answer, T> parser) {
+    static final String REQUEST_ID = "X-Request-Id";
+
     private static final String TOO_LARGE_FOR_PROXY =
             "A proxy in front of the node rejected the request as too large (413). Raise the"
                     + " proxy's limit (client_max_body_size in nginx), or connect to a node directly";
@@ -88,6 +90,12 @@ record HttpCall<T>(
         };
     }
 
+    /** The id that an answer names, else the one that was sent. */
+    static String requestId(MultiMap headers, String sent) {
+        String named = headers.get(REQUEST_ID);
+        return named != null ? named : sent;
+    }
+
     /** This read as a long poll. */
     HttpCall<T> waiting(long millis) {
         Map<String, String> all = new HashMap<>(query);
@@ -113,13 +121,17 @@ record HttpCall<T>(
             this(status, body, requestId, etag, partial, false);
         }
 
-        /** @param requestId the one that was sent */
+        /**
+         * Reads the headers that the client needs.
+         *
+         * @param requestId the one that was sent
+         */
         static Answer of(int status, MultiMap headers, Buffer body, String requestId) {
             String type = headers.get(HttpHeaders.CONTENT_TYPE);
             return new Answer(
                     status,
                     body,
-                    HttpTransport.requestId(headers, requestId),
+                    HttpCall.requestId(headers, requestId),
                     headers.get("ETag"),
                     "true".equals(headers.get(Answers.NARROWED_BY_RIGHTS)),
                     type != null && type.startsWith(DetachedForm.TYPE));
@@ -146,9 +158,9 @@ record HttpCall<T>(
                     + ". The proxy must forward paths unchanged: in nginx, write proxy_pass without a"
                     + " path or trailing slash";
             throw write
-                    ? new UnknownOutcomeException(
+                    ? Exceptions.unknownOutcome(
                             Failure.of(FailureCode.OUTCOME_UNKNOWN, detail).from(requestId))
-                    : new RejectedException(
+                    : Exceptions.rejected(
                             Failure.of(FailureCode.INVALID_KEY, detail).from(requestId));
         }
 
@@ -202,16 +214,16 @@ record HttpCall<T>(
         /** An answer that no node wrote is an outage and has no code, unless it refuses the size of the request. */
         private KvClientException foreignFailure(boolean write) {
             if (status == FailureCode.TOO_LARGE.status()) {
-                return new RejectedException(
+                return Exceptions.rejected(
                         new Failure(FailureCode.TOO_LARGE.code(), status, TOO_LARGE_FOR_PROXY, requestId, null));
             }
             if (HEAD_TOO_LONG.contains(status)) {
                 String detail = "A proxy rejected the URL or headers as too long (" + status
                         + "). Use a shorter key or token, or raise the proxy's limit";
-                return new RejectedException(new Failure("", status, detail, requestId, null));
+                return Exceptions.rejected(new Failure("", status, detail, requestId, null));
             }
             boolean wasTurnedAway = status >= 300 && status < 500 && !GAVE_UP.contains(status);
-            return write && !wasTurnedAway ? new UnknownOutcomeException(outage()) : new UnavailableException(outage());
+            return write && !wasTurnedAway ? Exceptions.unknownOutcome(outage()) : Exceptions.unavailable(outage());
         }
 
         /** What to tell of an answer that no node wrote. */

@@ -324,10 +324,10 @@ final class HttpExchange<T> {
     /** The request was sent and no usable answer came. */
     private void unanswered(Attempt attempt, Throwable cause) {
         endpoints.failed(attempt.endpoint, attempt.sinceNanos);
-        log().add(attempt.endpoint, reason(cause));
+        log().add(attempt.endpoint, FailureLog.reason(cause));
         if (attempt == lastSent) {
-            Failure failure = Failure.ofSentWrite(attempt.endpoint + ": " + reason(cause));
-            judge(attempt, new UnknownOutcomeException(failure.from(requestId).because(cause)), true);
+            Failure failure = Failure.ofSentWrite(attempt.endpoint + ": " + FailureLog.reason(cause));
+            judge(attempt, Exceptions.unknownOutcome(failure.from(requestId).because(cause)), true);
         } else if (halted) {
             giveUp();
         }
@@ -401,11 +401,6 @@ final class HttpExchange<T> {
 
     private KvClientException summary(String sentence) {
         return log().summary(payload.isInDoubt(), sentence, requestId);
-    }
-
-    static String reason(Throwable failure) {
-        String message = failure.getMessage();
-        return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
     }
 
     private long elapsedMillis() {
@@ -531,8 +526,7 @@ final class HttpExchange<T> {
                 return null;
             }
             // A node refuses a deadline beyond its limit: what the first would take must do for the next as well.
-            return KvClientOptions.nodeBudgetMillis(
-                    payload.isWrite() ? remainingMillis() : Math.min(share, firstShare));
+            return Requests.nodeBudgetMillis(payload.isWrite() ? remainingMillis() : Math.min(share, firstShare));
         }
 
         @Override
@@ -593,7 +587,7 @@ final class HttpExchange<T> {
         private void unsend() {
             if (abandon != null && this == lastSent) {
                 countAsRival(-1);
-                payload.failed(new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, "Nothing was sent")), true);
+                payload.failed(Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "Nothing was sent")), true);
             }
             abandon = null;
         }

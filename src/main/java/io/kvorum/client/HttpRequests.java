@@ -30,6 +30,8 @@ final class HttpRequests {
     private HttpRequests() {}
 
     /**
+     * Renders a request as a call.
+     *
      * @param reader gets answers of status 200. That of a get or a take gets others too, for siblings and an absent key are no failures
      * @throws RejectedException when something in it cannot be sent
      */

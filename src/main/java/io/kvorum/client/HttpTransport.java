@@ -74,7 +74,6 @@ final class HttpTransport {
 
     private static final Pattern TIME = Pattern.compile("[0-9]{1,14}");
     private static final String HEALTH = HealthProbe.PATH;
-    private static final String REQUEST_ID = "X-Request-Id";
 
     private final Vertx vertx;
     private final KvClientOptions options;
@@ -315,7 +314,7 @@ final class HttpTransport {
         if (writeIds != null
                 && wasRead
                 && !headers.contains(Attempt.TIME_HEADER)
-                && headers.contains(REQUEST_ID)
+                && headers.contains(HttpCall.REQUEST_ID)
                 && !headers.contains(Sickness.HEADER)) {
             writeIds.forgetTime();
         }
@@ -334,12 +333,6 @@ final class HttpTransport {
         return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
-    /** The id that an answer names, else the one that was sent. */
-    static String requestId(MultiMap headers, String sent) {
-        String named = headers.get(REQUEST_ID);
-        return named != null ? named : sent;
-    }
-
     /** A request with the client's token. */
     RequestOptions requestOptions(Endpoint endpoint, HttpMethod method, String uri, String requestId) {
         RequestOptions request = new RequestOptions()
@@ -348,7 +341,7 @@ final class HttpTransport {
                 .setPort(endpoint.port())
                 .setSsl(endpoint.ssl())
                 .setURI(uri)
-                .putHeader(REQUEST_ID, requestId);
+                .putHeader(HttpCall.REQUEST_ID, requestId);
         String header = authorization.header();
         return header == null ? request : request.putHeader("Authorization", header);
     }
@@ -428,7 +421,7 @@ final class HttpTransport {
 
     private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions question) {
         Future<HttpClientRequest> connected = pool.request(question);
-        if (!endpoint.ssl() || !options.credentials().mayShowCertificate()) {
+        if (!endpoint.ssl() || !ClientTls.mayShowCertificate(options.credentials())) {
             return connected;
         }
         return connected.compose(request -> admitted.contains(request.connection())

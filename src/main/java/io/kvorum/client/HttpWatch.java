@@ -48,7 +48,11 @@ final class HttpWatch implements WatchTransport.Connection {
         this.parser = new ServerSentEvents(transport.options().maxAnswerBytes());
     }
 
-    /** @param silence after which a stream counts as broken */
+    /**
+     * Returns the transport for watches over HTTP.
+     *
+     * @param silence after which a stream counts as broken
+     */
     static WatchTransport over(HttpTransport transport, Duration silence) {
         return new WatchTransport() {
             @Override
@@ -168,8 +172,7 @@ final class HttpWatch implements WatchTransport.Connection {
     }
 
     private void answered(HttpClientResponse response) {
-        response.exceptionHandler(
-                broken -> finish(passing("the stream broke: " + HttpExchange.reason(broken), broken)));
+        response.exceptionHandler(broken -> finish(passing("the stream broke: " + FailureLog.reason(broken), broken)));
         String type = String.valueOf(response.getHeader("Content-Type")).toLowerCase(Locale.ROOT);
         if (response.statusCode() != 200 || !type.startsWith(EVENTS)) {
             readRefusal(response);
@@ -200,7 +203,7 @@ final class HttpWatch implements WatchTransport.Connection {
                 new HttpCall.Answer(response.statusCode(), body, response.getHeader("X-Request-Id"), null, false);
         if (answer.problem().isEmpty()) {
             transport.endpoints().failed(endpoint, begunNanos);
-            return new UnavailableException(answer.outage());
+            return Exceptions.unavailable(answer.outage());
         }
         transport.endpoints().answered(endpoint, begunNanos);
         return answer.refusesParameter(RequestFields.WATCH.name())
@@ -243,7 +246,7 @@ final class HttpWatch implements WatchTransport.Connection {
         if (end == null) {
             transport.endpoints().failed(endpoint, begunNanos);
             String why =
-                    Handshakes.failed(failure) ? Handshakes.explain(endpoint, failure) : HttpExchange.reason(failure);
+                    Handshakes.failed(failure) ? Handshakes.explain(endpoint, failure) : FailureLog.reason(failure);
             finish(passing(why, failure));
         }
     }

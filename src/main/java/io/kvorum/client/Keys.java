@@ -39,13 +39,21 @@ final class Keys {
         return segment.toString();
     }
 
-    /** @throws RejectedException when the key is empty or no UTF-8 can carry it */
+    /**
+     * Checks a key.
+     *
+     * @throws RejectedException when the key is empty or no UTF-8 can carry it
+     */
     static void check(String key) {
         checkNotEmpty(key);
         checkAny(key);
     }
 
-    /** @throws RejectedException when no UTF-8 can carry the beginning of a key */
+    /**
+     * Checks a key or a prefix, which may be empty.
+     *
+     * @throws RejectedException when no UTF-8 can carry the beginning of a key
+     */
     static void checkAny(String key) {
         try {
             Utf8.requireEncodable(key);
@@ -61,7 +69,7 @@ final class Keys {
     }
 
     private static RejectedException invalid(String detail) {
-        return new RejectedException(Failure.of(FailureCode.INVALID_KEY, detail));
+        return Exceptions.rejected(Failure.of(FailureCode.INVALID_KEY, detail));
     }
 
     private static boolean isPlain(byte b) {

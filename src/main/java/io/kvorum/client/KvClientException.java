@@ -11,6 +11,10 @@ public abstract sealed class KvClientException extends RuntimeException
         permits RejectedException, ConflictException, UnavailableException, UnknownOutcomeException {
     private static final long serialVersionUID = 1L;
 
+    static {
+        Exceptions.register(constructors());
+    }
+
     private final String code;
     private final int status;
     private final String requestId;
@@ -20,6 +24,16 @@ public abstract sealed class KvClientException extends RuntimeException
         this.code = failure.code();
         this.status = failure.status();
         this.requestId = failure.requestId();
+    }
+
+    /** A constructor reference does not initialize its class, so this class never waits for a subclass to be initialized. */
+    private static Exceptions.Constructors constructors() {
+        return new Exceptions.Constructors(
+                RejectedException::new,
+                ConflictException::new,
+                ConditionFailedException::new,
+                UnavailableException::new,
+                UnknownOutcomeException::new);
     }
 
     /** Returns the failure code, or empty if the response had none or this client does not know it. */
@@ -45,13 +59,6 @@ public abstract sealed class KvClientException extends RuntimeException
     /** Returns the id of the request in the nodes' logs, or empty if it was never assigned one. */
     public Optional<String> requestId() {
         return Optional.ofNullable(requestId);
-    }
-
-    /** This refusal of a retry as the failure of its call, which an earlier attempt has left in doubt. */
-    UnknownOutcomeException afterSentWrite() {
-        return new UnknownOutcomeException(Failure.ofSentWrite("its retry was refused. " + detail())
-                .from(requestId)
-                .because(this));
     }
 
     /** Returns whether the request can be retried unchanged: nothing was applied, and it may succeed later. */

@@ -379,12 +379,4 @@ public record KvClientOptions(
             throw new IllegalArgumentException("A timeout must be at least 1 ms, found " + timeout);
         }
     }
-
-    /**
-     * The deadline to ask a node for when the caller waits this long: a tenth less, so that the node's answer, which
-     * says more than silence, arrives before the caller gives up.
-     */
-    static long nodeBudgetMillis(long callerMillis) {
-        return Math.max(1, callerMillis - callerMillis / 10);
-    }
 }

@@ -75,7 +75,11 @@ record KvRequest(Operation operation, String key, Value value, RequestOptions op
         return new KvRequest(Operation.DELETE, key, null, options, delete.timeout());
     }
 
-    /** @throws RejectedException when no UTF-8 can carry the prefix, the delimiter, or a key to begin at or after */
+    /**
+     * Creates the request for one page of a list.
+     *
+     * @throws RejectedException when no UTF-8 can carry the prefix, the delimiter, or a key to begin at or after
+     */
     static KvRequest list(ListOptions list) {
         Keys.checkAny(list.prefix());
         if (list.after() != null) {
@@ -98,7 +102,11 @@ record KvRequest(Operation operation, String key, Value value, RequestOptions op
         return new KvRequest(Operation.LIST, null, null, options, list.timeout());
     }
 
-    /** @throws RejectedException as {@link #list} does */
+    /**
+     * Creates the request that counts the keys under a prefix.
+     *
+     * @throws RejectedException as {@link #list} does
+     */
     static KvRequest count(String prefix) {
         return list(ListOptions.of(prefix)).and(RequestOptions.NONE.with(RequestFields.COUNT, true));
     }
@@ -135,7 +143,7 @@ record KvRequest(Operation operation, String key, Value value, RequestOptions op
     Map<RequestField<?>, Object> written() {
         Map<RequestField<?>, Object> written = options.written(key);
         if (written.get(RequestFields.CONTEXT) instanceof String context && !Requests.fitsHeader(context)) {
-            throw new RejectedException(Failure.of(
+            throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_CONTEXT,
                     "The context is not valid; pass the context of an" + " earlier response unchanged"));
         }

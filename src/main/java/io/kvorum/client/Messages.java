@@ -9,7 +9,11 @@ import java.util.Map;
 final class Messages {
     private Messages() {}
 
-    /** @throws RejectedException when something in it cannot be sent */
+    /**
+     * Renders a request as a message.
+     *
+     * @throws RejectedException when something in it cannot be sent
+     */
     static JsonObject of(KvRequest request) {
         JsonObject message = new JsonObject();
         if (request.operation().isOfKey()) {
@@ -22,7 +26,7 @@ final class Messages {
             message.put(RequestFields.CONTEXT.name(), options.get(RequestFields.CONTEXT));
         }
         if (request.timeout() != null) {
-            long millis = KvClientOptions.nodeBudgetMillis(request.timeout().toMillis());
+            long millis = Requests.nodeBudgetMillis(request.timeout().toMillis());
             message.put(RequestFields.TIMEOUT.name(), millis);
         }
         if (request.value() != null) {

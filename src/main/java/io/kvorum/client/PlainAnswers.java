@@ -244,7 +244,7 @@ final class PlainAnswers {
         if (known != null) {
             return known;
         }
-        Replicas parsed = Replicas.parse(JsonObjects.read("The response", Arrays.copyOfRange(json, at, end)));
+        Replicas parsed = Answers.parseReplicas(JsonObjects.read("The response", Arrays.copyOfRange(json, at, end)));
         if (KNOWN_REPLICAS.size() >= MOST_KNOWN) {
             KNOWN_REPLICAS.clear();
         }

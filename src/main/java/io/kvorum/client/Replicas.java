@@ -1,7 +1,5 @@
 package io.kvorum.client;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
@@ -17,17 +15,5 @@ import java.util.List;
 public record Replicas(int n, int required, int asked, int answered, List<String> names, boolean strict) {
     public Replicas {
         names = List.copyOf(names);
-    }
-
-    static Replicas parse(JsonObject json) {
-        boolean write = json.containsKey("acked");
-        JsonArray names = json.getJsonArray(write ? "ackedBy" : "answeredBy", new JsonArray());
-        return new Replicas(
-                json.getInteger("n", 0),
-                json.getInteger("required", 0),
-                json.getInteger("asked", 0),
-                json.getInteger(write ? "acked" : "answered", 0),
-                names.stream().map(String.class::cast).toList(),
-                json.getBoolean("strict", false));
     }
 }

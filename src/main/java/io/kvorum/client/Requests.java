@@ -53,7 +53,7 @@ final class Requests {
             return BINARY;
         }
         if (!fitsHeader(type)) {
-            throw new RejectedException(Failure.of(
+            throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_REQUEST, "A content type must be printable ASCII, found \"" + type + "\""));
         }
         return type;
@@ -67,5 +67,13 @@ final class Requests {
 
     static boolean fitsHeader(String text) {
         return !text.isBlank() && text.chars().allMatch(c -> c >= ' ' && c <= '~');
+    }
+
+    /**
+     * The deadline to ask a node for when the caller waits this long: a tenth less, so that the node's answer, which
+     * says more than silence, arrives before the caller gives up.
+     */
+    static long nodeBudgetMillis(long callerMillis) {
+        return Math.max(1, callerMillis - callerMillis / 10);
     }
 }

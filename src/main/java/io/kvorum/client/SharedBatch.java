@@ -137,7 +137,7 @@ final class SharedBatch {
 
     private Future<Void> readResults(HttpClientResponse response) {
         Promise<Void> read = Promise.promise();
-        String id = HttpTransport.requestId(response.headers(), requestId);
+        String id = HttpCall.requestId(response.headers(), requestId);
         BatchResults cutter = new BatchResults(transport.options().maxAnswerBytes(), result -> tell(result, id));
         response.exceptionHandler(read::tryFail);
         response.handler(piece -> cutter.add(piece.getBytes()));

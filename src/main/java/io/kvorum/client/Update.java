@@ -152,7 +152,7 @@ final class Update {
     private Future<Value> write(State before, Value after) {
         known = null;
         if (before.value() != null && before.etag() == null) {
-            throw new RejectedException(Failure.of(
+            throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_REQUEST,
                     "The value cannot be updated because the response has no ETag; make sure"
                             + " that proxies forward the ETag header"));

@@ -108,7 +108,7 @@ final class UpdateQueues implements Update.Turns {
             return Future.succeededFuture(queue.holder);
         }
         if (waiting == MOST_WAITING) {
-            return Future.failedFuture(new UnavailableException(Failure.of(
+            return Future.failedFuture(Exceptions.unavailable(Failure.of(
                     FailureCode.OVERLOADED,
                     MOST_WAITING + " updates are already waiting for this client's earlier updates of their"
                             + " keys, so this one was not applied; start fewer at once, or use add for a"
@@ -135,7 +135,7 @@ final class UpdateQueues implements Update.Turns {
             }
             waiting--;
         }
-        ticket.granted.fail(new UnavailableException(Failure.of(
+        ticket.granted.fail(Exceptions.unavailable(Failure.of(
                 FailureCode.DEADLINE_EXPIRED,
                 "The update was not applied, because its timeout passed while it waited for this client's other updates"
                         + " of the key; start fewer at once, or raise the timeout")));

@@ -17,6 +17,8 @@ final class WatchAnswers {
     }
 
     /**
+     * Reads one event.
+     *
      * @param id null when none came with the event
      * @return null for an event that only a newer client knows
      * @throws KvClientException for the event {@code error}; some other {@link RuntimeException} when the event is malformed
@@ -47,7 +49,7 @@ final class WatchAnswers {
 
     /** A failure that the client found itself, and that another attempt may not meet. */
     static UnavailableException passing(String detail, Throwable cause) {
-        return new UnavailableException(
+        return Exceptions.unavailable(
                 Failure.of(FailureCode.UNAVAILABLE, detail).because(cause));
     }
 
@@ -56,11 +58,11 @@ final class WatchAnswers {
         FailureCode code = FailureCode.LEVEL_NOT_REACHED;
         String detail = node + " runs a release that does not support watches or waiting reads. Upgrade all nodes to"
                 + " 0.3.0 or later";
-        return new ConflictException(new Failure(code.code(), code.status(), detail, null, null));
+        return Exceptions.conflict(new Failure(code.code(), code.status(), detail, null, null));
     }
 
     static KvClientException tooLong(int longest) {
-        return new RejectedException(Failure.of(
+        return Exceptions.rejected(Failure.of(
                 FailureCode.TOO_LARGE,
                 "An event is longer than " + longest + " bytes. Raise maxAnswerBytes, or watch without values"));
     }
@@ -70,7 +72,7 @@ final class WatchAnswers {
             return failure;
         }
         String requestId = failure.requestId().orElse(null);
-        return new RejectedException(
+        return Exceptions.rejected(
                 new Failure(failure.codeText(), failure.status(), failure.detail(), requestId, null));
     }
 

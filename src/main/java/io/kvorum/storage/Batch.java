@@ -22,7 +22,11 @@ final class Batch {
                 && (records.isEmpty() || bytes + record.line().length + 1 <= settings.batchBytes());
     }
 
-    /** @param heapBytes what the record takes of the heap */
+    /**
+     * Adds a record to the batch.
+     *
+     * @param heapBytes what the record takes of the heap
+     */
     void add(Record record, long heapBytes) {
         records.add(record);
         memory += heapBytes;

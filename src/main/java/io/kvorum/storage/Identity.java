@@ -1,6 +1,7 @@
 package io.kvorum.storage;
 
 import io.kvorum.port.Disk;
+import io.kvorum.port.Entropy;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.version.Build;
 import io.kvorum.version.Level;
@@ -25,6 +26,12 @@ record Identity(String node, String cluster, String actor, int level, String rai
     static Identity of(StorageSettings settings, String actor, int level) {
         Identity first = new Identity(settings.nodeId(), settings.clusterName(), actor, Level.RELEASED.number(), null);
         return level == first.level ? first : first.raised(level, settings.build());
+    }
+
+    /** An actor that no node has been: the node's id, {@code @}, sixteen random hex digits. */
+    static String freshActor(String nodeId, Entropy entropy) {
+        String digits = Long.toHexString(entropy.nextLong());
+        return nodeId + "@" + "0".repeat(16 - digits.length()) + digits;
     }
 
     Identity withActor(String other) {

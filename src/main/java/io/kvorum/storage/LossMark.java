@@ -12,7 +12,11 @@ final class LossMark {
 
     private LossMark() {}
 
-    /** @param salvagedMillis when, by the wall clock: as in the names of the damaged files that are kept */
+    /**
+     * Writes the mark.
+     *
+     * @param salvagedMillis when, by the wall clock: as in the names of the damaged files that are kept
+     */
     static void write(Disk disk, long salvagedMillis) throws IOException {
         byte[] line = new SealedJson().put("salvagedMillis", salvagedMillis).seal();
         Durable.replace(disk, FILE, line);

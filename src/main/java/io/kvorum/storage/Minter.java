@@ -22,18 +22,12 @@ final class Minter {
         this.counter = counter;
     }
 
-    /** An actor that no node has been: the node's id, {@code @}, sixteen random hex digits. */
-    static String freshActor(String nodeId, Entropy entropy) {
-        String digits = Long.toHexString(entropy.nextLong());
-        return nodeId + "@" + "0".repeat(16 - digits.length()) + digits;
-    }
-
     Dot mint() {
         return new Dot(actor, ++counter);
     }
 
     void renew() {
-        actor = freshActor(nodeId, entropy);
+        actor = Identity.freshActor(nodeId, entropy);
         counter = 0;
     }
 

@@ -48,7 +48,11 @@ public final class PurgeFiles {
         this.durableMillis = tombstonesMillis;
     }
 
-    /** @param sinceMillis for a directory without the file */
+    /**
+     * Reads the purge horizon at startup.
+     *
+     * @param sinceMillis for a directory without the file
+     */
     static PurgeHorizon recover(Disk disk, long sinceMillis, Consumer<String> notices) throws IOException {
         try {
             if (disk.exists(FILE)) {

@@ -508,7 +508,7 @@ final class Recovery {
     }
 
     private Identity renewed() {
-        String actor = Minter.freshActor(settings.nodeId(), entropy);
+        String actor = Identity.freshActor(settings.nodeId(), entropy);
         return identity != null ? identity.withActor(actor) : Identity.of(settings, actor, highestSeen);
     }
 

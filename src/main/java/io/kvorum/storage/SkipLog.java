@@ -27,7 +27,11 @@ final class SkipLog {
         return salvaging;
     }
 
-    /** @throws StorageException the refusal to start, unless this is a salvage */
+    /**
+     * Notes damage that the reader wants to skip.
+     *
+     * @throws StorageException the refusal to start, unless this is a salvage
+     */
     void goPast(Damage damage) {
         if (!salvaging) {
             throw damage.refusal();

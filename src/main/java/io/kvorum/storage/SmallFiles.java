@@ -26,12 +26,20 @@ final class SmallFiles {
         this.fsyncFailed = fsyncFailed;
     }
 
-    /** @param done as of {@link StorageEngine#replaceFile} */
+    /**
+     * Replaces a file atomically.
+     *
+     * @param done as of {@link StorageEngine#replaceFile}
+     */
     void replace(String name, byte[] content, Consumer<Throwable> done) {
         change(name, () -> Durable.replace(disk, name, content), done);
     }
 
-    /** @param done as of {@link StorageEngine#replaceFile} */
+    /**
+     * Removes the {@link LossMark}.
+     *
+     * @param done as of {@link StorageEngine#replaceFile}
+     */
     void removeLossMark(Consumer<Throwable> done) {
         change(LossMark.FILE, () -> LossMark.remove(disk), done);
     }
