@@ -1,6 +1,7 @@
 package io.kvorum;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -88,6 +89,8 @@ class ArchitectureTest {
             + "|java\\.util\\.random\\..*"
             + "|java\\.security\\.SecureRandom");
 
+    private static final String CLIENT_INTERNALS = "io.kvorum.client.*..";
+
     private static final int LONGEST_METHOD = 60;
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -137,9 +140,28 @@ class ArchitectureTest {
         slices().matching("io.kvorum.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
+    /**
+     * Released names keep both ends of the client in one package: the entry points, which call its subpackages, and the options and
+     * results, which these use. Calls from that package into its subpackages therefore do not count.
+     */
     @Test
     void packages_inside_a_room_form_no_cycle() {
-        slices().matching("io.kvorum.(**)").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.kvorum.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(resideInAPackage("io.kvorum.client"), resideInAPackage(CLIENT_INTERNALS))
+                .check(CLASSES);
+    }
+
+    @Test
+    void only_the_client_uses_its_subpackages() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.kvorum.client..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(CLIENT_INTERNALS)
+                .check(CLASSES);
     }
 
     @Test

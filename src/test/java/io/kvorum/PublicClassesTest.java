@@ -26,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,9 @@ class PublicClassesTest {
         "io.kvorum.client", "io.kvorum.recipe", "io.kvorum.embed", "io.kvorum.failure"
     };
 
+    /** These classes are public only so that the client's other packages can use them. */
+    private static final Pattern IN_CLIENT_SUBPACKAGE = Pattern.compile(".*/io/kvorum/client/\\w+/[^/]+\\.class");
+
     /** Records that gain a component with every new setting: applications read them, and {@link ConfigLoader} makes them. */
     private static final Set<String> ONLY_READ = Set.of("io.kvorum.config", "io.kvorum.cluster", "io.kvorum.ring");
 
@@ -49,7 +53,7 @@ class PublicClassesTest {
         Deque<Class<?>> found = new ArrayDeque<>(List.of(ConfigLoader.class, ConfigException.class));
         new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .withImportOption(location -> !location.contains("/client/failover/"))
+                .withImportOption(location -> !location.matches(IN_CLIENT_SUBPACKAGE))
                 .importPackages(ROOMS)
                 .forEach(type -> found.add(type.reflect()));
         Set<Class<?>> classes = new LinkedHashSet<>();
@@ -182,6 +186,14 @@ class PublicClassesTest {
         Set<String> offered = new TreeSet<>();
         classes().forEach(type -> offered.addAll(lines(type)));
         PublicList.mustBeAmong(offered, LIST);
+    }
+
+    /** The configuration shows {@code Quota}. */
+    @Test
+    void no_signature_shows_an_internal_package_of_client_or_storage() {
+        assertThat(classes().stream().map(Class::getPackageName).distinct())
+                .filteredOn(name -> name.startsWith("io.kvorum.client") || name.startsWith("io.kvorum.storage"))
+                .containsOnly("io.kvorum.client", "io.kvorum.storage", "io.kvorum.storage.quota");
     }
 
     /** An application may have classes of its own that implement one, to test itself for example. */
