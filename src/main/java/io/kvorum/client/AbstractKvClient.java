@@ -1,5 +1,13 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.update.Update;
+import io.kvorum.client.update.UpdateQueues;
+import io.kvorum.client.watch.WatchTransport;
+import io.kvorum.client.watch.Watches;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

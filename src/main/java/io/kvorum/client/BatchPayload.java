@@ -1,5 +1,10 @@
 package io.kvorum.client;
 
+import io.kvorum.client.http.CallState;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.http.Payload;
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.WriteIds;

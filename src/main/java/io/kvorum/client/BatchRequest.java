@@ -1,5 +1,10 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Messages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.version.Value;

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

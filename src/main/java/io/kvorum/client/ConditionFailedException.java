@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
 import java.time.Instant;
 
 /** Indicates that the condition of a write was not met (412). Nothing was applied. */

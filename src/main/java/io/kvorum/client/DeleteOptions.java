@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Conditions;
 import io.kvorum.request.ETags;
 import java.time.Duration;
 

@@ -1,6 +1,13 @@
 package io.kvorum.client;
 
 import io.kvorum.bus.Addresses;
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Messages;
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;

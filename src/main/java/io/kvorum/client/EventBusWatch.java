@@ -1,5 +1,10 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.Keys;
+import io.kvorum.client.watch.WatchAnswers;
+import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.vertx.core.Future;

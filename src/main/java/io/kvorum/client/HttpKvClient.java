@@ -1,5 +1,19 @@
 package io.kvorum.client;
 
+import io.kvorum.client.http.DetachedAnswers;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.http.HttpRequests;
+import io.kvorum.client.http.Payload;
+import io.kvorum.client.http.PlainAnswers;
+import io.kvorum.client.http.SinglePayload;
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.transport.HttpExchange;
+import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.watch.HttpWatch;
+import io.kvorum.client.watch.WatchAnswers;
+import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.RequestFields;
 import io.vertx.core.Future;

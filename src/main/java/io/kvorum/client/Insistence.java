@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.transport.HttpTransport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Answers;
 import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;

@@ -1,5 +1,8 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.update.Update;
 import io.kvorum.config.Libraries;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
 import java.util.Optional;
 

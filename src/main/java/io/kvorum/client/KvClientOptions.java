@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.connection.Token;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;

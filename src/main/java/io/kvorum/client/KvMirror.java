@@ -1,6 +1,9 @@
 package io.kvorum.client;
 
 import io.kvorum.client.MirrorStatus.State;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.watch.WatchAnswers;
+import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.SystemClock;

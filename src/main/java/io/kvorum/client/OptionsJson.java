@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.connection.Token;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.watch.Watches;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.runtime.CallbackPool;
 import io.kvorum.runtime.VertxShutdown;

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Answers;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,13 @@
 package io.kvorum.client;
 
-import static io.kvorum.client.HttpCall.ok;
+import static io.kvorum.client.http.HttpCall.ok;
 
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.http.HttpRequests;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.config.Libraries;
 import io.kvorum.json.ArrayItems;
 import io.vertx.core.Future;

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
+
 /**
  * Indicates that the request was rejected, usually with a 4xx status or because a quota was exceeded. Nothing was
  * applied, and the same request would be rejected again.

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
+
 /**
  * Indicates that the cluster cannot serve the request at the moment. Nothing was applied, so it is safe to retry later.
  * Any valid read that fails does so with this exception.

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
+
 /**
  * Indicates that a write was sent and may or may not be applied, now or later: either no quorum acknowledged it in
  * time, or the response was lost. The client has already made any retries that it knows to be safe. The caller may

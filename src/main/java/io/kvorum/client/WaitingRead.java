@@ -1,5 +1,8 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.watch.WatchAnswers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.watch.WatchAnswers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Requests;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -5,6 +5,8 @@
  * {@link io.kvorum.client.RejectedException}, {@link io.kvorum.client.ConflictException}) or may have been
  * ({@link io.kvorum.client.UnknownOutcomeException}).
  *
+ * <p>The subpackages are internal, and may change in any release.
+ *
  * <h2>The event bus messages</h2>
  *
  * <p>A node started inside a Vert.x application listens on {@code kvorum.<nodeId>.kv.get}, {@code .put}, {@code .delete}, {@code .list},

@@ -5,6 +5,7 @@ import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.client.connection.Authorization;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.testing.ManualClock;

@@ -60,7 +60,7 @@ public final class FakeHttpNode {
         return "127.0.0.1:" + server.actualPort();
     }
 
-    FakeStore store() {
+    public FakeStore store() {
         return store;
     }
 
@@ -85,17 +85,17 @@ public final class FakeHttpNode {
     }
 
     /** How often somebody asked whether the node lives. */
-    int healthAsked() {
+    public int healthAsked() {
         return healthAsked.get();
     }
 
     /** Answers every request this way from now on; null ends it. */
-    void override(Consumer<HttpServerRequest> answer) {
+    public void override(Consumer<HttpServerRequest> answer) {
         override = answer == null ? null : (request, body) -> answer.accept(request);
     }
 
     /** As {@link #override}, for an answer that depends on the body. */
-    void overrideWithBody(BiConsumer<HttpServerRequest, Buffer> answer) {
+    public void overrideWithBody(BiConsumer<HttpServerRequest, Buffer> answer) {
         override = answer;
     }
 
@@ -129,7 +129,7 @@ public final class FakeHttpNode {
     }
 
     /** Answers whoever asks whether the node lives. */
-    void healthAnswers(Consumer<HttpServerRequest> answer) {
+    public void healthAnswers(Consumer<HttpServerRequest> answer) {
         routes.put("GET /health/live", answer);
     }
 
@@ -189,7 +189,7 @@ public final class FakeHttpNode {
     }
 
     /** Knows no batches, like the first released version. */
-    void refuseBatches() {
+    public void refuseBatches() {
         takesBatches = false;
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A node's keys in memory, answering in the shapes of the API. Keys that begin with {@code !} are orders: {@code
  * !overloaded} fails with that code, {@code !silence} is never answered, {@code !garbage} is answered with nonsense.
  */
-final class FakeStore {
+public final class FakeStore {
     static final String SILENCE = "!silence";
     static final String END = "2030-12-24T20:15:30.123Z";
     static final String GARBAGE = "!garbage";
@@ -35,7 +35,7 @@ final class FakeStore {
     /** The last request as the transports have to deliver it. */
     volatile JsonObject lastRequest = new JsonObject();
 
-    record Reply(int status, JsonObject json) {}
+    public record Reply(int status, JsonObject json) {}
 
     /** Null for silence. */
     Reply get(JsonObject request) {
@@ -67,7 +67,7 @@ final class FakeStore {
         return new Reply(value.containsKey("siblings") ? 300 : 200, answer);
     }
 
-    Reply put(JsonObject request) {
+    public Reply put(JsonObject request) {
         String key = request.getString("key");
         lastRequest = request;
         if (key.startsWith("!")) {
@@ -236,7 +236,7 @@ final class FakeStore {
         return new Reply(code.status(), problem(code));
     }
 
-    static JsonObject problem(FailureCode code) {
+    public static JsonObject problem(FailureCode code) {
         return new JsonObject()
                 .put("type", "urn:kvorum:problem:" + code.code())
                 .put("title", code.title())

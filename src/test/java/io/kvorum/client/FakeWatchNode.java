@@ -25,7 +25,7 @@ public final class FakeWatchNode {
         this(vertx, new HttpServerOptions());
     }
 
-    FakeWatchNode(Vertx vertx, HttpServerOptions options) {
+    public FakeWatchNode(Vertx vertx, HttpServerOptions options) {
         server = await(vertx.createHttpServer(options.setAcceptBacklog(2000))
                 .requestHandler(request -> {
                     if (request.method().equals(HttpMethod.GET)
@@ -46,7 +46,7 @@ public final class FakeWatchNode {
         return take(calls);
     }
 
-    boolean isIdle() {
+    public boolean isIdle() {
         return calls.isEmpty();
     }
 
@@ -78,12 +78,12 @@ public final class FakeWatchNode {
             return request.getHeader(name);
         }
 
-        String parameter(String name) {
+        public String parameter(String name) {
             return request.getParam(name);
         }
 
         /** Completes when the text has left for the client. */
-        Future<Void> write(String text) {
+        public Future<Void> write(String text) {
             if (!request.response().headWritten()) {
                 request.response().setChunked(true).putHeader("Content-Type", "text/event-stream");
             }
@@ -128,7 +128,7 @@ public final class FakeWatchNode {
             request.response().end();
         }
 
-        void breakOff() {
+        public void breakOff() {
             request.response().reset();
         }
 
@@ -154,7 +154,7 @@ public final class FakeWatchNode {
                             .encode());
         }
 
-        void awaitHangUp() {
+        public void awaitHangUp() {
             await(hungUp.future());
         }
     }

@@ -3,6 +3,13 @@ package io.kvorum.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.http.HttpRequests;
+import io.kvorum.client.http.Payload;
+import io.kvorum.client.http.SinglePayload;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.transport.HttpExchange;
+import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.vertx.core.Future;

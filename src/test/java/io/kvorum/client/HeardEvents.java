@@ -10,31 +10,31 @@ import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 
 /** Reads a watch for a test. */
-final class HeardEvents {
+public final class HeardEvents {
     private final BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
     private final Promise<Void> end = Promise.promise();
 
-    HeardEvents(WatchStream stream) {
+    public HeardEvents(WatchStream stream) {
         stream.exceptionHandler(end::fail).endHandler(end::complete).handler(events::add);
     }
 
-    WatchEvent next() {
+    public WatchEvent next() {
         return FakeWatchNode.take(events);
     }
 
     /** Each is a type, and the key of those that have one: {@code "PUT a"}. */
-    void expect(String... expected) {
+    public void expect(String... expected) {
         Assertions.assertThat(Stream.generate(this::next)
                         .limit(expected.length)
                         .map(event -> event.type() + (event.key() == null ? "" : " " + event.key())))
                 .containsExactly(expected);
     }
 
-    Future<Void> end() {
+    public Future<Void> end() {
         return end.future();
     }
 
-    void expectEnd() {
+    public void expectEnd() {
         await(end());
         Assertions.assertThat(events).isEmpty();
     }

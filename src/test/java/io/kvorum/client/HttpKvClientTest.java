@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.transport.HttpTransport;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.junit5.VertxExtension;

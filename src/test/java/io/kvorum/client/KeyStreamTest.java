@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

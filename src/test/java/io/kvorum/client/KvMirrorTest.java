@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.client.MirrorStatus.State;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.watch.WatchAnswers;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.testing.ManualClock;
 import io.vertx.core.json.JsonObject;

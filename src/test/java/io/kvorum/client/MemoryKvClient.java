@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Addition;
 import io.kvorum.version.Dot;

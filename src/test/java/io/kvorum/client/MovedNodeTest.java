@@ -3,6 +3,10 @@ package io.kvorum.client;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.watch.BufferedWatchStream;
+import io.kvorum.client.watch.HttpWatch;
+import io.kvorum.client.watch.WatchFailover;
 import io.kvorum.testing.FakeNameServer;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.vertx.core.Vertx;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.cli.CliParsers;
-import io.kvorum.client.ClientParsers;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.http.ClientParsers;
 import io.kvorum.cluster.Member;
 import io.kvorum.config.Address;
 import io.kvorum.quorum.QuorumLevel;

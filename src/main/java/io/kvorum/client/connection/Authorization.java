@@ -1,0 +1,126 @@
+package io.kvorum.client.connection;
+
+import io.kvorum.client.Credentials;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The header {@code Authorization} of one client's requests, kept fresh where the token may change. Thread-safe. */
+public final class Authorization {
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_SECONDS = 5;
+
+    /** Null when the header never changes. */
+    private final Supplier<Token> source;
+
+    private final LongSupplier nanoTime;
+
+    /** Not the workers of Vert.x: all of them may be waiting for this client. The thread ends by itself. */
+    private final Executor asker =
+            new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "kvorum-client-token");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** Those who wait for the source. Each leaves when its request ends, for a source may hang for ever. */
+    private final Set<Promise<Void>> waiting = new LinkedHashSet<>();
+
+    private boolean isAsking;
+    private volatile String header;
+    private volatile long staleNanos;
+
+    /** @throws IllegalArgumentException when the token's file is of no use */
+    public Authorization(Credentials credentials, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.staleNanos = nanoTime.getAsLong();
+        if (credentials.tokenFile() != null) {
+            source = () -> Token.read(credentials.tokenFile());
+            take(source.get());
+            staleNanos = nanoTime.getAsLong() + FRESH_NANOS;
+        } else if (credentials.token() instanceof Token fixed) {
+            source = null;
+            take(fixed);
+        } else {
+            source = credentials.token() == null ? null : () -> supplied(credentials.token());
+        }
+    }
+
+    private void take(Token token) {
+        header = "Bearer " + token.secret();
+    }
+
+    private static Token supplied(Supplier<String> supplier) {
+        String text;
+        try {
+            text = supplier.get();
+        } catch (Throwable e) {
+            // Neither its message nor itself as a cause: it may quote the answer of an identity provider.
+            throw new IllegalArgumentException(
+                    "The token supplier threw " + e.getClass().getName());
+        }
+        return new Token(text);
+    }
+
+    /** Null without a token. */
+    public String header() {
+        return header;
+    }
+
+    /** Whether a request has to wait for {@link #renew}. */
+    public boolean isStale() {
+        return source != null && nanoTime.getAsLong() - staleNanos >= 0;
+    }
+
+    /** Whether the token comes from a file or a supplier. */
+    public boolean mayChange() {
+        return source != null;
+    }
+
+    /** A node did not take the token, so the next request looks for a newer one. */
+    public void refused() {
+        staleNanos = nanoTime.getAsLong();
+    }
+
+    /** Completes the promise on another thread. It fails only when there has never been a token. */
+    public synchronized void renew(Promise<Void> renewed) {
+        waiting.add(renewed);
+        if (!isAsking) {
+            isAsking = true;
+            asker.execute(this::ask);
+        }
+    }
+
+    /** Its request has ended. */
+    public synchronized void forget(Promise<Void> renewed) {
+        waiting.remove(renewed);
+    }
+
+    private void ask() {
+        try {
+            take(source.get());
+        } catch (IllegalArgumentException e) {
+            // Else the last token may well hold still, while a file is half written or a provider is down.
+            if (header == null) {
+                asked().forEach(renewed -> renewed.fail(e));
+                return;
+            }
+        }
+        staleNanos = nanoTime.getAsLong() + FRESH_NANOS;
+        asked().forEach(Promise::complete);
+    }
+
+    private synchronized List<Promise<Void>> asked() {
+        List<Promise<Void>> all = List.copyOf(waiting);
+        waiting.clear();
+        isAsking = false;
+        return all;
+    }
+}

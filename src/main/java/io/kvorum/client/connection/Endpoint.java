@@ -1,0 +1,75 @@
+package io.kvorum.client.connection;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One place where a node, or a proxy before nodes, listens.
+ *
+ * @param host a name or a literal, an IPv6 one in its brackets: so the Host header needs it
+ * @param prefix path before the routes, without a slash at its end; empty for none
+ */
+public record Endpoint(boolean ssl, String host, int port, String prefix) {
+    private static final Pattern UNDERSCORED =
+            Pattern.compile("([A-Za-z0-9][A-Za-z0-9.-]*_[A-Za-z0-9._-]*)(?::([0-9]{1,5}))?");
+
+    /**
+     * Reads {@code host:port} or {@code http[s]://host[:port][/prefix]}.
+     *
+     * @throws IllegalArgumentException saying what an endpoint looks like
+     */
+    public static Endpoint parse(String text) {
+        return parse(text, false);
+    }
+
+    /**
+     * Parses a URL or {@code host:port}.
+     *
+     * @param impliesTls whether {@code host:port} means https
+     */
+    public static Endpoint parse(String text, boolean impliesTls) {
+        try {
+            URI uri = new URI(text.contains("://") ? text : (impliesTls ? "https://" : "http://") + text);
+            boolean ssl = "https".equalsIgnoreCase(uri.getScheme());
+            boolean known = ssl || "http".equalsIgnoreCase(uri.getScheme());
+            boolean plain = uri.getRawUserInfo() == null && uri.getRawQuery() == null && uri.getRawFragment() == null;
+            if (!known || !plain || uri.getRawAuthority() == null) {
+                throw malformed(text);
+            }
+            // Names with an underscore, as containers have them, are no host names to a URI.
+            Matcher named = UNDERSCORED.matcher(uri.getRawAuthority());
+            String host = named.matches() ? named.group(1) : uri.getHost();
+            int given = named.matches() && named.group(2) != null ? Integer.parseInt(named.group(2)) : uri.getPort();
+            if (host == null || given == 0 || given > 65535) {
+                throw malformed(text);
+            }
+            int port = given < 0 ? (ssl ? 443 : 80) : given;
+            String path = uri.getRawPath();
+            int end = path.length();
+            while (end > 0 && path.charAt(end - 1) == '/') {
+                end--;
+            }
+            return new Endpoint(ssl, host, port, path.substring(0, end));
+        } catch (URISyntaxException e) {
+            throw malformed(text);
+        }
+    }
+
+    private static IllegalArgumentException malformed(String text) {
+        return new IllegalArgumentException(
+                "An endpoint must look like localhost:8080 or http://localhost:8080, found \"" + withoutSecrets(text)
+                        + "\"" + (text.contains("@") ? "; Kvorum takes a token, not a user and password" : ""));
+    }
+
+    /** Without the parts of a URL where people put passwords and tokens. */
+    public static String withoutSecrets(String text) {
+        return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).+", "$1***");
+    }
+
+    @Override
+    public String toString() {
+        return (ssl ? "https://" : "http://") + host + ":" + port + prefix;
+    }
+}

@@ -1,0 +1,81 @@
+package io.kvorum.client.connection;
+
+import static io.kvorum.tls.HandshakeFailures.has;
+
+import io.kvorum.client.Credentials;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.tls.HandshakeFailures;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+
+/** Says why a TLS handshake failed, and what mends it. */
+public final class Handshakes {
+    /** The JDK has no type for this. */
+    private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching)");
+
+    private Handshakes() {}
+
+    /** Whether TLS is to blame. */
+    public static boolean failed(Throwable failure) {
+        return has(failure, SSLException.class);
+    }
+
+    /** With TLS 1.3 a client hears this only after it has sent its request, of which the node has read nothing. */
+    public static boolean refusedOurCertificate(Throwable failure) {
+        return HandshakeFailures.isCertificateAlert(failure);
+    }
+
+    /** The end of a sentence about the endpoint. */
+    public static String explain(Endpoint endpoint, Throwable failure) {
+        if (has(failure, NotSslRecordException.class)) {
+            return "the port does not speak TLS; use http://, or set tls.mode on the node";
+        }
+        String reason = HandshakeFailures.reason(failure);
+        if (has(failure, CertificateExpiredException.class)) {
+            return "the node's certificate has expired; renew it, or check this machine's clock (" + reason + ")";
+        }
+        if (has(failure, CertificateNotYetValidException.class)) {
+            return "the node's certificate is not valid yet; check this machine's clock (" + reason + ")";
+        }
+        if (WRONG_NAME.matcher(reason).find()) {
+            return "the node's certificate is not valid for " + endpoint.host()
+                    + "; connect by a name that is in the certificate, or issue one for this name (" + reason + ")";
+        }
+        if (refusedOurCertificate(failure)) {
+            return "the node rejected the client certificate; it must be unexpired, allow clientAuth,"
+                    + " and be issued by a CA that the node trusts";
+        }
+        if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
+            return "the node's certificate is not issued by a CA that this client trusts (" + reason
+                    + "); specify the cluster's CA with --cacert or KvClientOptions.authorities";
+        }
+        if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
+            return "the node's certificate is not valid for a server (" + reason + "); replace it on the node";
+        }
+        return "the TLS handshake failed (" + reason + "); check that the port speaks TLS 1.2 or 1.3, or use http://";
+    }
+
+    /** The JDK silently keeps back a certificate whose authority the node did not ask for. The node then says that nobody called. */
+    public static KvClientException explainRefusal(KvClientException refusal, Credentials credentials) {
+        if (refusal.status() != FailureCode.UNAUTHENTICATED.status() || credentials.certificate() == null) {
+            return refusal;
+        }
+        String detail = refusal.detail()
+                + ". A client certificate is only accepted over https, and must be issued by a CA in the"
+                + " node's tls.authoritiesFile or tls.clientAuthoritiesFile";
+        return Exceptions.rejected(new Failure(
+                refusal.codeText(),
+                refusal.status(),
+                detail,
+                refusal.requestId().orElse(null),
+                null));
+    }
+}

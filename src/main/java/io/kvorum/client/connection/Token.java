@@ -1,0 +1,49 @@
+package io.kvorum.client.connection;
+
+import io.kvorum.runtime.NamedFile;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/** A bearer token that is fit for a header. Netty would quote an unfit one in its exception. */
+public record Token(String secret) implements Supplier<String> {
+    /** Half of what a node takes of headers. */
+    private static final int LONGEST = 8 * 1024;
+
+    /** @throws IllegalArgumentException when it is none; white space around it is dropped */
+    public Token {
+        secret = secret == null ? "" : secret.strip();
+        if (secret.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "The token is empty; expected a token from kvorum token create, or a JWT");
+        }
+        if (secret.length() > LONGEST || !secret.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            throw new IllegalArgumentException("The token must be one word of at most " + LONGEST
+                    + " visible ASCII characters, without \"Bearer\" before it");
+        }
+    }
+
+    /**
+     * Blocks while it reads the file.
+     *
+     * @throws IllegalArgumentException when it holds no token
+     */
+    static Token read(Path path) {
+        NamedFile file = NamedFile.secret("The client's token file", path.toString());
+        String text = file.read();
+        try {
+            return new Token(text);
+        } catch (IllegalArgumentException e) {
+            throw file.unusable("that does not contain a valid token. " + e.getMessage());
+        }
+    }
+
+    @Override
+    public String get() {
+        return secret;
+    }
+
+    @Override
+    public String toString() {
+        return "Token[hidden]";
+    }
+}

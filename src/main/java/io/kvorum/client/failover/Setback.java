@@ -1,0 +1,46 @@
+package io.kvorum.client.failover;
+
+import io.kvorum.client.KvClientException;
+import io.kvorum.failure.FailureCode;
+
+/** Why a call needs another attempt, which decides what the attempt costs and for how long the client tries. */
+public enum Setback {
+    /** Nothing reached a node, so the next attempt adds no load. */
+    UNSENT,
+    /** A connection broke, or a proxy answered in place of a node. */
+    BROKEN,
+    /** A node is starting or stopping, or the voters are being elected. That ends by itself. */
+    STARTING,
+    /** A prompt refusal that may pass or last, such as a missing quorum. */
+    REFUSED,
+    /** A node has no room for the write. */
+    FULL,
+    /** A node sheds load. */
+    OVERLOADED,
+    /** An attempt is overdue, or took long to fail. */
+    SLOW;
+
+    public static Setback of(KvClientException failure, long tookMillis) {
+        if (failure.status() == 0 || failure.codeText().isEmpty()) {
+            return BROKEN;
+        }
+        return switch (failure.code().orElse(FailureCode.UNAVAILABLE)) {
+            case NOT_READY, VOTERS_UNAVAILABLE -> STARTING;
+            case DISK_FULL, MEMORY_FULL -> FULL;
+            case OVERLOADED -> OVERLOADED;
+            // A node that wakes from a pause refuses all that has waited for it.
+            case DEADLINE_EXPIRED -> REFUSED;
+            default -> tookMillis < EndpointStats.MIN_PATIENCE_MILLIS ? REFUSED : SLOW;
+        };
+    }
+
+    /** Whether retries could make it worse. */
+    public boolean isLoad() {
+        return this == OVERLOADED || this == SLOW;
+    }
+
+    /** Whether the same endpoint is worth asking again. */
+    public boolean mayPass() {
+        return this == STARTING || this == REFUSED || isLoad();
+    }
+}

@@ -1,0 +1,106 @@
+package io.kvorum.client.http;
+
+import io.kvorum.client.DeleteResult;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.PutResult;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.retry.RetryableWrite;
+import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.WriteIds;
+import io.kvorum.version.HybridTimestamp;
+
+/** Whether one call may be sent again: a read always, a write with an id as {@link RetryableWrite} says, any other only if it was refused. */
+public final class CallState {
+    private final boolean write;
+
+    /** Null unless the call is a write that may get an id. */
+    private final RetryableWrite retryable;
+
+    /** Whether a write that gets no id may have been applied. */
+    private boolean sent;
+
+    public CallState(boolean write) {
+        this.write = write;
+        this.retryable = null;
+    }
+
+    /** @param ids null if the call gets none */
+    public CallState(KvRequest request, WriteIds ids) {
+        this.write = request.operation().isWrite();
+        this.retryable = write && ids != null ? ids.begin(request.key(), !request.needsRound()) : null;
+    }
+
+    boolean wantsId() {
+        return retryable != null;
+    }
+
+    public boolean isInDoubt() {
+        return retryable == null ? sent : retryable.isInDoubt();
+    }
+
+    public boolean canRepeat() {
+        return retryable == null ? !sent : retryable.canRepeat();
+    }
+
+    boolean canRace() {
+        return retryable == null ? !write : retryable.acceptsEarlierSuccess();
+    }
+
+    public long delayMillis() {
+        return retryable == null ? 0 : retryable.delayMillis();
+    }
+
+    public RequestOptions beginAttempt(long windowMillis) {
+        sent = write;
+        return retryable == null ? RequestOptions.NONE : retryable.nextAttempt(windowMillis);
+    }
+
+    public void succeeded(Object result) {
+        if (retryable == null) {
+            return;
+        }
+        String timestamp = null;
+        if (result instanceof PutResult put) {
+            timestamp = put.timestamp();
+        } else if (result instanceof DeleteResult delete) {
+            timestamp = delete.timestamp();
+        }
+        // Only a write with an id is known to come from a node whose timestamps this client can read.
+        retryable.succeeded(
+                timestamp != null && retryable.canRepeat() ? HybridTimestamp.parse(timestamp) : HybridTimestamp.ZERO);
+    }
+
+    public Next failed(KvClientException failure, boolean repeatable) {
+        boolean unknown = failure instanceof UnknownOutcomeException;
+        boolean mayPass = failure instanceof UnavailableException
+                && !failure.codeText().equals(FailureCode.REQUEST_TIMEOUT.code());
+        if (retryable == null) {
+            sent = write && unknown;
+            if (sent) {
+                return Next.UNKNOWN;
+            }
+            return mayPass || unknown ? Next.RETRY : Next.FAIL;
+        }
+        // The type decides, because a proxy's failure has no code, and a newer node's may have an unknown one.
+        FailureCode otherwise = mayPass ? FailureCode.UNAVAILABLE : FailureCode.INVALID_REQUEST;
+        FailureCode code =
+                failure.code().filter(known -> known.retryable() == mayPass).orElse(otherwise);
+        return retryable.failed(unknown ? FailureCode.OUTCOME_UNKNOWN : code, repeatable);
+    }
+
+    void earlierAttemptRefused() {
+        if (retryable != null) {
+            retryable.earlierAttemptRefused();
+        }
+    }
+
+    public void end() {
+        if (retryable != null) {
+            retryable.end();
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package io.kvorum.client.http;
+
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.RejectedException;
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Conditions;
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.Keys;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.json.LineItems;
+import io.kvorum.request.DetachedForm;
+import io.kvorum.request.KeyChecksum;
+import io.kvorum.request.RequestFields;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * One request, whichever endpoint takes it.
+ *
+ * @param <T> what its answer becomes
+ * @param path raw path from the first slash on, percent-encoded, without query
+ * @param query parameters whose values need no encoding
+ * @param body null for none
+ * @param write whether it may change something, so that silence after sending it leaves its outcome unknown
+ * @param parser reads an answer below status 500; a {@link KvClientException} from it is the request's failure, any
+ *     other exception means that the answer was not understood
+ */
+public record HttpCall<T>(
+        HttpMethod method,
+        String path,
+        Map<String, String> query,
+        Map<String, String> headers,
+        Buffer body,
+        boolean write,
+        Function<Answer, T> parser) {
+    public static final String REQUEST_ID = "X-Request-Id";
+
+    private static final String TOO_LARGE_FOR_PROXY =
+            "A proxy in front of the node rejected the request as too large (413). Raise the"
+                    + " proxy's limit (client_max_body_size in nginx), or connect to a node directly";
+
+    private static final Set<Integer> HEAD_TOO_LONG = Set.of(414, 431);
+
+    /** With these statuses, proxies also end requests that they have passed on. */
+    private static final Set<Integer> GAVE_UP = Set.of(408, 499);
+
+    public HttpCall {
+        query = Map.copyOf(query);
+        headers = Map.copyOf(headers);
+    }
+
+    /**
+     * A request whose path ends in a key. Its checksum goes along, so that a node refuses a path that a proxy has changed.
+     *
+     * @param route the path before the key
+     * @throws RejectedException when the key cannot be sent
+     */
+    public static <T> HttpCall<T> ofKey(
+            HttpMethod method,
+            String route,
+            String key,
+            Map<String, String> query,
+            Map<String, String> headers,
+            Buffer body,
+            Function<Answer, T> parser) {
+        String path = route + Keys.encode(key);
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(KeyChecksum.HEADER, KeyChecksum.of(key));
+        return new HttpCall<>(method, path, query, all, body, !method.equals(HttpMethod.GET), parser);
+    }
+
+    /** A batch. The node is asked to read all of it first, for nginx sends no more of a body once the answer has begun. */
+    public static <T> HttpCall<T> ofBatch(String type, Buffer body, boolean write, Function<Answer, T> parser) {
+        Map<String, String> headers = Map.of("Accept", type, "Content-Type", type, "X-Kvorum-Buffer", "true");
+        return new HttpCall<>(HttpMethod.POST, "/kv", Map.of(), headers, body, write, ok(write, parser));
+    }
+
+    /** The parser for answers of status 200. Any other status is the request's failure. */
+    public static <T> Function<Answer, T> ok(boolean write, Function<Answer, T> parser) {
+        return answer -> {
+            if (answer.status() != 200) {
+                throw answer.failure(write);
+            }
+            return parser.apply(answer);
+        };
+    }
+
+    /** The id that an answer names, else the one that was sent. */
+    public static String requestId(MultiMap headers, String sent) {
+        String named = headers.get(REQUEST_ID);
+        return named != null ? named : sent;
+    }
+
+    /** This read as a long poll. */
+    public HttpCall<T> waiting(long millis) {
+        Map<String, String> all = new HashMap<>(query);
+        all.put(RequestFields.WAIT.name(), millis + "ms");
+        return new HttpCall<>(method, path, all, headers, body, write, parser);
+    }
+
+    /** Whether it reads or writes keys. These requests go by the core client of Vert.x, all others by Web Client. */
+    public boolean isHot() {
+        return path.startsWith("/kv");
+    }
+
+    /**
+     * An answer with its whole body.
+     *
+     * @param etag the header as it came; null when there is none
+     * @param partial whether the caller's rights narrowed a list
+     * @param detached whether the body has the {@link DetachedForm}
+     */
+    public record Answer(int status, Buffer body, String requestId, String etag, boolean partial, boolean detached) {
+        /** An answer in any other form. */
+        public Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
+            this(status, body, requestId, etag, partial, false);
+        }
+
+        /**
+         * Reads the headers that the client needs.
+         *
+         * @param requestId the one that was sent
+         */
+        public static Answer of(int status, MultiMap headers, Buffer body, String requestId) {
+            String type = headers.get(HttpHeaders.CONTENT_TYPE);
+            return new Answer(
+                    status,
+                    body,
+                    HttpCall.requestId(headers, requestId),
+                    headers.get("ETag"),
+                    "true".equals(headers.get(Answers.NARROWED_BY_RIGHTS)),
+                    type != null && type.startsWith(DetachedForm.TYPE));
+        }
+
+        /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */
+        public JsonObject tagged() {
+            String tag = Conditions.etagOf(etag);
+            return tag == null ? json() : json().put("etag", tag);
+        }
+
+        /**
+         * Gives back the body of an answer about this key. Older nodes know no {@link KeyChecksum}, so only the answer shows that a
+         * proxy has changed the path.
+         *
+         * @throws KvClientException when it is about another key
+         */
+        public JsonObject about(String key, JsonObject json, boolean write) {
+            if (!(json.getValue("key") instanceof String other) || other.equals(key)) {
+                return json;
+            }
+            String detail = "A proxy has changed the path, so the node " + (write ? "wrote" : "read") + " the key "
+                    + Json.encode(other) + " instead of " + Json.encode(key)
+                    + ". The proxy must forward paths unchanged: in nginx, write proxy_pass without a"
+                    + " path or trailing slash";
+            throw write
+                    ? Exceptions.unknownOutcome(
+                            Failure.of(FailureCode.OUTCOME_UNKNOWN, detail).from(requestId))
+                    : Exceptions.rejected(
+                            Failure.of(FailureCode.INVALID_KEY, detail).from(requestId));
+        }
+
+        /**
+         * The body as a JSON object.
+         *
+         * @throws RuntimeException when it is none
+         */
+        public JsonObject json() {
+            return JsonObjects.read("The response", body.getBytes());
+        }
+
+        /**
+         * The body as JSON objects, one a line.
+         *
+         * @throws RuntimeException when a line is none
+         */
+        public List<JsonObject> lines() {
+            List<JsonObject> objects = new ArrayList<>();
+            LineItems lines = new LineItems(Integer.MAX_VALUE);
+            lines.add(body.getBytes());
+            lines.end();
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                objects.add(JsonObjects.readWithScale("The response", line));
+            }
+            return objects;
+        }
+
+        /** A node's problem document; an empty object for any other body, such as a proxy's page. */
+        public JsonObject problem() {
+            try {
+                JsonObject json = json();
+                return Answers.isOwn(json) ? json : new JsonObject();
+            } catch (RuntimeException e) {
+                return new JsonObject();
+            }
+        }
+
+        /** Whether the node is of a release that does not know this query parameter. Only its wording tells that. */
+        public boolean refusesParameter(String name) {
+            return status == FailureCode.INVALID_REQUEST.status()
+                    && problem().getValue("detail") instanceof String detail
+                    && detail.startsWith("The query parameter \"" + name + "\" is not known");
+        }
+
+        public KvClientException failure(boolean write) {
+            JsonObject problem = problem();
+            return problem.isEmpty() ? foreignFailure(write) : Answers.failure(problem, status, write, requestId);
+        }
+
+        /** An answer that no node wrote is an outage and has no code, unless it refuses the size of the request. */
+        private KvClientException foreignFailure(boolean write) {
+            if (status == FailureCode.TOO_LARGE.status()) {
+                return Exceptions.rejected(
+                        new Failure(FailureCode.TOO_LARGE.code(), status, TOO_LARGE_FOR_PROXY, requestId, null));
+            }
+            if (HEAD_TOO_LONG.contains(status)) {
+                String detail = "A proxy rejected the URL or headers as too long (" + status
+                        + "). Use a shorter key or token, or raise the proxy's limit";
+                return Exceptions.rejected(new Failure("", status, detail, requestId, null));
+            }
+            boolean wasTurnedAway = status >= 300 && status < 500 && !GAVE_UP.contains(status);
+            return write && !wasTurnedAway ? Exceptions.unknownOutcome(outage()) : Exceptions.unavailable(outage());
+        }
+
+        /** What to tell of an answer that no node wrote. */
+        public Failure outage() {
+            String detail = "The response with status " + status
+                    + " is not a Kvorum response. Check that the address points to a node, or to a proxy"
+                    + " that forwards the request to one";
+            return new Failure("", status, detail, requestId, null);
+        }
+    }
+
+    /** The request URI at an endpoint, with the node's deadline when there is one. */
+    public String uri(Endpoint endpoint, Long timeoutMs) {
+        StringBuilder uri = new StringBuilder(endpoint.prefix()).append(path);
+        char separator = '?';
+        for (Map.Entry<String, String> parameter : query.entrySet()) {
+            uri.append(separator).append(parameter.getKey()).append('=').append(parameter.getValue());
+            separator = '&';
+        }
+        if (timeoutMs != null) {
+            uri.append(separator)
+                    .append(RequestFields.TIMEOUT.name())
+                    .append('=')
+                    .append(timeoutMs);
+        }
+        return uri.toString();
+    }
+}

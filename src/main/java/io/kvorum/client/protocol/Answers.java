@@ -1,0 +1,313 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.client.AddResult;
+import io.kvorum.client.DeleteResult;
+import io.kvorum.client.GetResult;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.KeyPage;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.PutResult;
+import io.kvorum.client.Replicas;
+import io.kvorum.client.SiblingView;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.Outcome;
+import io.kvorum.request.Attempt;
+import io.kvorum.version.Dot;
+import io.kvorum.version.Value;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Turns answer JSON into results and problem JSON into exceptions, the same for every transport. Members it does not
+ * know are ignored: a newer server may send more. What lacks a member it needs, or has one of a wrong type, throws some
+ * {@link RuntimeException}, and the transport decides what that means for the request.
+ */
+public final class Answers {
+    /** The header of a list that shows only what the account may read. The option of the same name is about replicas. */
+    public static final String NARROWED_BY_RIGHTS = "X-Kvorum-Partial";
+
+    public static final String ETAG = "etag";
+    public static final String EXPIRES = "expires";
+
+    private Answers() {}
+
+    /**
+     * Reads the response to a get.
+     *
+     * @param documents those of this answer
+     */
+    public static GetResult get(JsonObject answer, Documents documents) {
+        List<SiblingView> siblings = siblings(answer, documents);
+        if (siblings.isEmpty()) {
+            throw new IllegalArgumentException("The response has neither a value nor siblings");
+        }
+        return read(required(answer, "key"), siblings, answer);
+    }
+
+    /** The key has no value; the answer may still carry the context of a remembered delete. */
+    public static GetResult absent(String key, JsonObject answer) {
+        return read(key, List.of(), answer);
+    }
+
+    private static GetResult read(String key, List<SiblingView> siblings, JsonObject answer) {
+        return new GetResult(
+                key,
+                siblings,
+                clock(answer),
+                text(answer, "timestamp"),
+                text(answer, "context"),
+                replicas(answer),
+                answer);
+    }
+
+    /**
+     * Reads the response to a put.
+     *
+     * @param documents those of this answer
+     */
+    public static PutResult put(JsonObject answer, Documents documents) {
+        return new PutResult(
+                required(answer, "key"),
+                clock(answer),
+                text(answer, "timestamp"),
+                text(answer, "context"),
+                replicas(answer),
+                siblings(answer, documents),
+                answer);
+    }
+
+    public static AddResult add(JsonObject answer) {
+        return new AddResult(required(answer, "key"), Objects.requireNonNull(number(answer), "value"), answer);
+    }
+
+    public static DeleteResult delete(JsonObject answer) {
+        return new DeleteResult(
+                required(answer, "key"),
+                clock(answer),
+                text(answer, "timestamp"),
+                text(answer, "context"),
+                replicas(answer),
+                answer);
+    }
+
+    /**
+     * Reads one page of a list.
+     *
+     * @param documents those of this answer
+     */
+    public static KeyPage page(JsonObject answer, Documents documents) {
+        JsonArray listed = answer.getJsonArray("keys");
+        List<KeyEntry> entries = new ArrayList<>(listed.size());
+        for (int i = 0; i < listed.size(); i++) {
+            entries.add(entry(listed.getJsonObject(i), documents));
+        }
+        List<String> prefixes = answer.getJsonArray("prefixes", new JsonArray()).stream()
+                .map(String.class::cast)
+                .toList();
+        return new KeyPage(entries, text(answer, "next"), false, prefixes, answer.getBoolean("incomplete", false));
+    }
+
+    public static KeyEntry entry(JsonObject json, Documents documents) {
+        return new KeyEntry(
+                required(json, "key"),
+                text(json, "timestamp"),
+                json.getLong("bytes", 0L),
+                text(json, "contentType"),
+                expires(json),
+                holdsValues(json) ? siblings(json, documents) : List.of(),
+                json);
+    }
+
+    /** When the value of an answer ends; null when it lasts. */
+    public static Instant expires(JsonObject answer) {
+        String expires = text(answer, EXPIRES);
+        return expires == null ? null : Instant.parse(expires);
+    }
+
+    /** A deep copy in the order of the members, which {@link JsonObject#copy} keeps only for its own kind of map. */
+    public static JsonObject copy(JsonObject answer) {
+        return new JsonObject(new LinkedHashMap<>(answer.getMap())).copy();
+    }
+
+    public static String etag(JsonObject answer) {
+        return textOr(answer, ETAG, null);
+    }
+
+    /** A list that was not asked for values tells only how many bytes each sibling has. */
+    private static boolean holdsValues(JsonObject entry) {
+        return hasValue(entry)
+                || entry.getJsonArray("siblings", new JsonArray()).stream()
+                        .anyMatch(sibling -> hasValue((JsonObject) sibling));
+    }
+
+    /** Whether a node wrote this problem document. The errors of gateways have members such as {@code code} too. */
+    public static boolean isOwn(JsonObject problem) {
+        return textOr(problem, "type", "").startsWith("urn:kvorum:problem:");
+    }
+
+    /** False if the node says that no further attempt can find out the outcome of a write. */
+    public static boolean isRepeatable(JsonObject problem) {
+        return !Boolean.FALSE.equals(problem.getValue(Attempt.REPEATABLE));
+    }
+
+    public static long count(JsonObject answer) {
+        return answer.getLong("count");
+    }
+
+    /**
+     * The exception for a problem document. Whatever it holds there is one; members of a wrong type count as absent.
+     *
+     * @param problem an empty object when the answer was none
+     * @param status of the answer, for problems that do not repeat it
+     * @param write whether something may have been applied
+     * @param requestId for problems that do not carry it; may be null
+     */
+    public static KvClientException failure(JsonObject problem, int status, boolean write, String requestId) {
+        String code = textOr(problem, "code", "");
+        int found = problem.getValue("status") instanceof Integer said && isFailure(said) ? said : status;
+        String title = textOr(problem, "title", "The response has status " + found + " and no details");
+        String detail = textOr(problem, "detail", title);
+        Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
+        if (write && outcome(problem, code, found) == Outcome.UNKNOWN) {
+            return Exceptions.unknownOutcome(failure);
+        }
+        if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
+            return Exceptions.conditionFailed(
+                    failure, etag(problem), textOr(problem, "context", null), number(problem), expiresOrNull(problem));
+        }
+        if (found == FailureCode.MEMBER_CONFLICT.status()) {
+            return Exceptions.conflict(failure);
+        }
+        boolean mayPass = found >= 500
+                && found != FailureCode.NOT_IMPLEMENTED.status()
+                && !code.equals(FailureCode.QUOTA_EXCEEDED.code());
+        return mayPass || found == FailureCode.REQUEST_TIMEOUT.status()
+                ? Exceptions.unavailable(failure)
+                : Exceptions.rejected(failure);
+    }
+
+    /** The member {@code value}; null unless it is a whole number of 64 bits. */
+    private static Long number(JsonObject json) {
+        Object value = json.getValue("value");
+        return value instanceof Integer || value instanceof Long ? Long.valueOf(((Number) value).longValue()) : null;
+    }
+
+    private static Instant expiresOrNull(JsonObject problem) {
+        try {
+            return expires(problem);
+        } catch (ClassCastException | DateTimeException malformed) {
+            return null;
+        }
+    }
+
+    private static boolean isFailure(int status) {
+        return status >= 400 && status < 600;
+    }
+
+    private static String textOr(JsonObject problem, String member, String otherwise) {
+        return problem.getValue(member) instanceof String text ? text : otherwise;
+    }
+
+    /**
+     * A server error is definite only when the answer or its known code says so: a proxy's bare 502 or 503 may hide a
+     * write that arrived.
+     */
+    private static Outcome outcome(JsonObject problem, String code, int status) {
+        String said = textOr(problem, "outcome", "");
+        for (Outcome outcome : Outcome.values()) {
+            if (outcome.wireName().equals(said)) {
+                return outcome;
+            }
+        }
+        return FailureCode.fromCode(code)
+                .map(FailureCode::outcome)
+                .orElse(status < 500 ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
+    }
+
+    private static List<SiblingView> siblings(JsonObject answer, Documents documents) {
+        JsonArray listed = answer.getJsonArray("siblings");
+        if (listed == null) {
+            return hasValue(answer)
+                    ? List.of(new SiblingView(value(answer, documents), text(answer, "timestamp"), Optional.empty()))
+                    : List.of();
+        }
+        List<SiblingView> siblings = new ArrayList<>(listed.size());
+        for (int i = 0; i < listed.size(); i++) {
+            siblings.add(sibling(listed.getJsonObject(i), documents));
+        }
+        return siblings;
+    }
+
+    private static SiblingView sibling(JsonObject json, Documents documents) {
+        JsonObject dot = json.getJsonObject("dot");
+        return new SiblingView(
+                json.getBoolean("tombstone", false) ? null : value(json, documents),
+                text(json, "timestamp"),
+                Optional.ofNullable(dot).map(d -> new Dot(required(d, "actor"), d.getLong("counter"))));
+    }
+
+    private static boolean hasValue(JsonObject json) {
+        return json.containsKey("value") || json.containsKey("valueBase64");
+    }
+
+    private static Value value(JsonObject json, Documents documents) {
+        String contentType = text(json, "contentType");
+        if (json.containsKey("valueBase64")) {
+            return new Value(Base64.getDecoder().decode(required(json, "valueBase64")), contentType);
+        }
+        Object found = json.getValue("value");
+        if (found instanceof String text) {
+            return new Value(Value.text(text).bytes(), contentType);
+        }
+        if (!json.containsKey("value")) {
+            throw new IllegalArgumentException("The response has no \"value\"");
+        }
+        return documents.next(found);
+    }
+
+    public static Map<String, Long> clock(JsonObject answer) {
+        Map<String, Long> clock = new LinkedHashMap<>();
+        JsonObject json = answer.getJsonObject("clock", new JsonObject());
+        json.fieldNames().forEach(actor -> clock.put(actor, json.getLong(actor)));
+        return clock;
+    }
+
+    public static Replicas replicas(JsonObject answer) {
+        JsonObject json = answer.getJsonObject("replicas");
+        return json == null ? null : parseReplicas(json);
+    }
+
+    public static String required(JsonObject json, String member) {
+        String value = text(json, member);
+        if (value == null) {
+            throw new IllegalArgumentException("The response has no \"" + member + "\"");
+        }
+        return value;
+    }
+
+    /** The member's text, null when absent. {@code JsonObject.getString} would make texts of anything. */
+    public static String text(JsonObject json, String member) {
+        return (String) json.getValue(member);
+    }
+
+    public static Replicas parseReplicas(JsonObject json) {
+        boolean write = json.containsKey("acked");
+        JsonArray names = json.getJsonArray(write ? "ackedBy" : "answeredBy", new JsonArray());
+        return new Replicas(
+                json.getInteger("n", 0),
+                json.getInteger("required", 0),
+                json.getInteger("asked", 0),
+                json.getInteger(write ? "acked" : "answered", 0),
+                names.stream().map(String.class::cast).toList(),
+                json.getBoolean("strict", false));
+    }
+}

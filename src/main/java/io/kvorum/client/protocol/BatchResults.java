@@ -1,0 +1,111 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.json.ByteScan;
+import io.kvorum.runtime.VertxNetty;
+import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * Cuts the JSON array that answers a batch into its results, while it arrives in pieces. The answer is an array because a line cannot
+ * hold a document with line breaks as it was spelt.
+ */
+public final class BatchResults {
+    /** What a node puts first in a result when it answers in any order. */
+    private static final byte[] ITEM = "{\"item\":".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] OK = "\"status\":200,".getBytes(StandardCharsets.US_ASCII);
+
+    /** So much of a result is kept even if it is too long, to tell whose it is. */
+    private static final int HEAD_BYTES = 64;
+
+    private static final int MOST_DIGITS = 9;
+
+    private final int mostBytes;
+    private final Consumer<Result> reader;
+    private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+
+    private long length;
+    private int depth;
+    private boolean inText;
+    private boolean escaped;
+
+    /**
+     * One result.
+     *
+     * @param item the number of its item, from 1 on; 0 when the node does not say it
+     * @param isOk whether its status is 200. The body then lacks that member, as the answer to a single request does
+     * @param body without the member {@code item}; null when it is too long
+     */
+    public record Result(int item, boolean isOk, Buffer body) {}
+
+    /** @param mostBytes of one result */
+    public BatchResults(int mostBytes, Consumer<Result> reader) {
+        this.mostBytes = mostBytes;
+        this.reader = reader;
+    }
+
+    /** Tells the reader of each result that this piece completes. */
+    public void add(byte[] piece) {
+        int from = 0;
+        for (int at = 0; at < piece.length; at++) {
+            if (inText && !escaped) {
+                at = Math.min(ByteScan.verbatimEnd(piece, at, piece.length), piece.length - 1);
+            }
+            byte next = piece[at];
+            if (inText) {
+                inText = escaped || next != '"';
+                escaped = !escaped && next == '\\';
+            } else if (next == '"') {
+                inText = true;
+            } else if (next == '{' && depth++ == 0) {
+                from = at;
+            } else if (next == '}' && depth > 0 && --depth == 0) {
+                reader.accept(cut(whole(piece, from, at + 1)));
+            }
+        }
+        if (depth > 0) {
+            gather(piece, from, piece.length);
+        }
+    }
+
+    private void gather(byte[] piece, int from, int to) {
+        long room = (long) mostBytes + HEAD_BYTES - gathered.size();
+        gathered.write(piece, from, (int) Math.min(to - from, room));
+        length += to - from;
+    }
+
+    /** The result that ends with this part of a piece. Most begin in the same piece. */
+    private byte[] whole(byte[] piece, int from, int to) {
+        if (length == 0) {
+            length = (long) to - from;
+            return Arrays.copyOfRange(piece, from, to);
+        }
+        gather(piece, from, to);
+        byte[] json = gathered.toByteArray();
+        gathered.reset();
+        return json;
+    }
+
+    private Result cut(byte[] json) {
+        int item = 0;
+        // The body begins with the byte before this one, which becomes its brace.
+        int members = 1;
+        if (ByteScan.hasAt(json, 0, ITEM)) {
+            int at = ITEM.length;
+            while (at < ITEM.length + MOST_DIGITS && json[at] >= '0' && json[at] <= '9') {
+                item = 10 * item + json[at++] - '0';
+            }
+            members = at + 1;
+        }
+        boolean isOk = ByteScan.hasAt(json, members, OK);
+        int start = members + (isOk ? OK.length : 0) - 1;
+        json[start] = '{';
+        boolean tooLong = length - start > mostBytes;
+        length = 0;
+        int size = json.length - start;
+        return new Result(item, isOk, tooLong ? null : VertxNetty.wrap(json, start, size));
+    }
+}

@@ -1,0 +1,32 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.client.KvClientException;
+import io.kvorum.failure.FailureCode;
+
+/**
+ * What every {@link KvClientException} tells.
+ *
+ * @param code the stable code, possibly one that this client does not know; empty when the answer had none
+ * @param status the HTTP status, 0 when nobody answered
+ * @param detail one or two sentences
+ * @param requestId null when none is known
+ * @param cause null when the failure is an answer
+ */
+public record Failure(String code, int status, String detail, String requestId, Throwable cause) {
+    /** A failure the client found itself. */
+    public static Failure of(FailureCode code, String detail) {
+        return new Failure(code.code(), 0, detail, null, null);
+    }
+
+    public static Failure ofSentWrite(String why) {
+        return of(FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied: " + why);
+    }
+
+    public Failure from(String request) {
+        return new Failure(code, status, detail, request, cause);
+    }
+
+    public Failure because(Throwable reason) {
+        return new Failure(code, status, detail, requestId, reason);
+    }
+}

@@ -1,0 +1,84 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.client.RejectedException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.json.Utf8;
+import java.nio.charset.StandardCharsets;
+
+/** Keys on their way into a URI. */
+public final class Keys {
+    private static final char[] HEX = "0123456789ABCDEF".toCharArray();
+
+    private Keys() {}
+
+    /**
+     * The key as one path segment that no proxy, library or router can read otherwise: every byte but
+     * {@code A-Z a-z 0-9 _ ~ -} is encoded, also the dot, so that a key {@code ..} never climbs.
+     *
+     * @throws RejectedException when the key is empty or no UTF-8 can carry it
+     */
+    public static String encode(String key) {
+        checkNotEmpty(key);
+        return encodeAny(key);
+    }
+
+    /**
+     * The beginning of a key, which may be empty, encoded likewise.
+     *
+     * @throws RejectedException when no UTF-8 can carry it
+     */
+    public static String encodeAny(String key) {
+        checkAny(key);
+        StringBuilder segment = new StringBuilder(key.length() + 16);
+        for (byte b : key.getBytes(StandardCharsets.UTF_8)) {
+            if (isPlain(b)) {
+                segment.append((char) b);
+            } else {
+                segment.append('%').append(HEX[b >> 4 & 15]).append(HEX[b & 15]);
+            }
+        }
+        return segment.toString();
+    }
+
+    /**
+     * Checks a key.
+     *
+     * @throws RejectedException when the key is empty or no UTF-8 can carry it
+     */
+    public static void check(String key) {
+        checkNotEmpty(key);
+        checkAny(key);
+    }
+
+    /**
+     * Checks a key or a prefix, which may be empty.
+     *
+     * @throws RejectedException when no UTF-8 can carry the beginning of a key
+     */
+    public static void checkAny(String key) {
+        try {
+            Utf8.requireEncodable(key);
+        } catch (IllegalArgumentException e) {
+            throw invalid("The key has an unpaired surrogate and is not valid Unicode");
+        }
+    }
+
+    private static void checkNotEmpty(String key) {
+        if (key.isEmpty()) {
+            throw invalid("A key must not be empty");
+        }
+    }
+
+    private static RejectedException invalid(String detail) {
+        return Exceptions.rejected(Failure.of(FailureCode.INVALID_KEY, detail));
+    }
+
+    private static boolean isPlain(byte b) {
+        return (b >= 'a' && b <= 'z')
+                || (b >= 'A' && b <= 'Z')
+                || (b >= '0' && b <= '9')
+                || b == '_'
+                || b == '~'
+                || b == '-';
+    }
+}

@@ -1,0 +1,160 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.client.AddOptions;
+import io.kvorum.client.DeleteOptions;
+import io.kvorum.client.GetOptions;
+import io.kvorum.client.ListOptions;
+import io.kvorum.client.PutOptions;
+import io.kvorum.client.QuorumLevel;
+import io.kvorum.client.RejectedException;
+import io.kvorum.client.http.HttpRequests;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Value;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@link HttpRequests} and
+ * {@link Messages} render those. Contexts, quorums, conditions and moments stay the caller's text: the node judges them, and it may be
+ * of another version than this client.
+ *
+ * @param key null for a list
+ * @param value null unless it is a put
+ * @param timeout null for the default. It is not among the options, because each attempt tells the node only what is left of it
+ */
+public record KvRequest(Operation operation, String key, Value value, RequestOptions options, Duration timeout) {
+    public static KvRequest get(String key, GetOptions get) {
+        RequestOptions options = RequestOptions.NONE
+                .withText(RequestFields.R, get.r())
+                .withText(RequestFields.IF_NONE_MATCH, get.ifNoneMatch());
+        return new KvRequest(Operation.GET, key, null, options, get.timeout());
+    }
+
+    public static KvRequest put(String key, Value value, PutOptions put) {
+        RequestOptions options = ofWrite(put).withText(RequestFields.CONTEXT, put.context());
+        return new KvRequest(Operation.PUT, key, Objects.requireNonNull(value, "value"), options, put.timeout());
+    }
+
+    public static KvRequest expire(String key, PutOptions put) {
+        boolean lasts = put.ttl() == null && put.expires() == null && !put.keepsTtl();
+        RequestOptions options = ofWrite(put).with(RequestFields.TTL, lasts ? Expiry.NEVER : null);
+        return new KvRequest(Operation.PATCH, key, null, options, put.timeout());
+    }
+
+    private static RequestOptions ofWrite(PutOptions put) {
+        Expiry ttl = put.ttl() == null ? null : Expiry.after(put.ttl().toMillis());
+        return RequestOptions.NONE
+                .withText(RequestFields.W, put.w())
+                .withText(RequestFields.IF_MATCH, put.ifMatch())
+                .withText(RequestFields.IF_NONE_MATCH, put.ifNoneMatch())
+                .with(RequestFields.RETURN_BODY, put.returnBody() ? true : null)
+                .with(RequestFields.TTL, put.keepsTtl() ? Expiry.KEEP : ttl)
+                .withText(RequestFields.EXPIRES, put.expires());
+    }
+
+    public static KvRequest add(String key, long amount, AddOptions add) {
+        RequestOptions options = RequestOptions.NONE
+                .with(RequestFields.ADD, amount)
+                .with(RequestFields.MIN, add.min())
+                .with(RequestFields.MAX, add.max())
+                .withText(RequestFields.W, add.w())
+                .with(
+                        RequestFields.TTL,
+                        add.ttl() == null ? null : Expiry.after(add.ttl().toMillis()))
+                .withText(RequestFields.EXPIRES, add.expires());
+        return new KvRequest(Operation.PATCH, key, null, options, add.timeout());
+    }
+
+    public static KvRequest take(String key, DeleteOptions delete) {
+        return delete(key, delete).and(RequestOptions.NONE.with(RequestFields.TAKE, true));
+    }
+
+    public static KvRequest delete(String key, DeleteOptions delete) {
+        RequestOptions options = RequestOptions.NONE
+                .withText(RequestFields.CONTEXT, delete.context())
+                .withText(RequestFields.W, delete.w())
+                .withText(RequestFields.IF_MATCH, delete.ifMatch());
+        return new KvRequest(Operation.DELETE, key, null, options, delete.timeout());
+    }
+
+    /**
+     * Creates the request for one page of a list.
+     *
+     * @throws RejectedException when no UTF-8 can carry the prefix, the delimiter, or a key to begin at or after
+     */
+    public static KvRequest list(ListOptions list) {
+        Keys.checkAny(list.prefix());
+        if (list.after() != null) {
+            Keys.checkAny(list.after());
+        }
+        if (list.from() != null) {
+            Keys.checkAny(list.from());
+        }
+        if (list.delimiter() != null) {
+            Keys.checkAny(list.delimiter());
+        }
+        RequestOptions options = RequestOptions.NONE
+                .with(RequestFields.PREFIX, list.prefix())
+                .with(RequestFields.DELIMITER, list.delimiter())
+                .with(RequestFields.FROM, list.from())
+                .with(RequestFields.AFTER, list.after())
+                .with(RequestFields.LIMIT, list.limit() > 0 ? Long.valueOf(list.limit()) : null)
+                .with(RequestFields.VALUES, list.values() ? true : null)
+                .with(RequestFields.PARTIAL, list.partial() ? true : null);
+        return new KvRequest(Operation.LIST, null, null, options, list.timeout());
+    }
+
+    /**
+     * Creates the request that counts the keys under a prefix.
+     *
+     * @throws RejectedException as {@link #list} does
+     */
+    public static KvRequest count(String prefix) {
+        return list(ListOptions.of(prefix)).and(RequestOptions.NONE.with(RequestFields.COUNT, true));
+    }
+
+    /** A page with values. Its limit is sent even when it is below 1, which the node then refuses. */
+    public static KvRequest page(String prefix, String after, long limit, QuorumLevel r, boolean partial) {
+        return list(ListOptions.of(prefix).after(after).values(true).partial(partial))
+                .and(RequestOptions.NONE.with(RequestFields.LIMIT, limit).withText(RequestFields.R, r));
+    }
+
+    /** Whether it is a get or a take, to which "no value" is an answer and no failure. */
+    public boolean findsValue() {
+        return operation == Operation.GET || options.has(RequestFields.TAKE);
+    }
+
+    /** Whether it is a conditional write, an add or a take. */
+    public boolean needsRound() {
+        return operation.isWrite()
+                && (options.says(RequestFields.IF_MATCH)
+                        || options.says(RequestFields.IF_NONE_MATCH)
+                        || options.says(RequestFields.ADD)
+                        || options.has(RequestFields.TAKE));
+    }
+
+    KvRequest and(RequestOptions more) {
+        return new KvRequest(operation, key, value, options.and(more), timeout);
+    }
+
+    /**
+     * The options as a node is to read them.
+     *
+     * @throws RejectedException when the context cannot be one and could not travel as a header
+     */
+    public Map<RequestField<?>, Object> written() {
+        Map<RequestField<?>, Object> written = options.written(key);
+        if (written.get(RequestFields.CONTEXT) instanceof String context && !Requests.fitsHeader(context)) {
+            throw Exceptions.rejected(Failure.of(
+                    FailureCode.INVALID_CONTEXT,
+                    "The context is not valid; pass the context of an" + " earlier response unchanged"));
+        }
+        return written;
+    }
+}

@@ -1,0 +1,39 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.client.RejectedException;
+import io.kvorum.request.RequestField;
+import io.kvorum.request.RequestFields;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+
+/** A request as a JSON object: a message of the event bus, or an item of a batch. */
+public final class Messages {
+    private Messages() {}
+
+    /**
+     * Renders a request as a message.
+     *
+     * @throws RejectedException when something in it cannot be sent
+     */
+    public static JsonObject of(KvRequest request) {
+        JsonObject message = new JsonObject();
+        if (request.operation().isOfKey()) {
+            Keys.check(request.key());
+            message.put(RequestFields.KEY.name(), request.key());
+        }
+        Map<RequestField<?>, Object> options = request.written();
+        // Released clients send the context and the deadline before the value, and all other options behind it.
+        if (options.containsKey(RequestFields.CONTEXT)) {
+            message.put(RequestFields.CONTEXT.name(), options.get(RequestFields.CONTEXT));
+        }
+        if (request.timeout() != null) {
+            long millis = Requests.nodeBudgetMillis(request.timeout().toMillis());
+            message.put(RequestFields.TIMEOUT.name(), millis);
+        }
+        if (request.value() != null) {
+            message.mergeIn(Requests.value(request.value()));
+        }
+        options.forEach((field, written) -> message.put(field.name(), written));
+        return message;
+    }
+}

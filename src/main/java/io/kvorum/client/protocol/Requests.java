@@ -1,0 +1,81 @@
+package io.kvorum.client.protocol;
+
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.RejectedException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.json.PlainDocument;
+import io.kvorum.request.RequestFields;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.function.Supplier;
+
+/** What both transports do before anything is sent. */
+public final class Requests {
+    public static final String BINARY = "application/octet-stream";
+
+    private Requests() {}
+
+    /** Turns a refusal that the client itself throws while it builds a request into the future's failure. */
+    public static <T> Future<T> guarded(Supplier<Future<T>> request) {
+        try {
+            return request.get();
+        } catch (KvClientException e) {
+            return Future.failedFuture(e);
+        }
+    }
+
+    /** The members of a JSON body that carry a value. */
+    static JsonObject value(Value value) {
+        if (value.isJson()) {
+            byte[] member = ("{\"value\":" + value.asText() + "}").getBytes(StandardCharsets.UTF_8);
+            return JsonObjects.readWithScale("The document", member);
+        }
+        String text = value.contentType() == null ? value.asText() : null;
+        return text != null
+                ? new JsonObject().put(RequestFields.VALUE.name(), text)
+                : new JsonObject()
+                        .put(
+                                RequestFields.VALUE_BASE64.name(),
+                                Base64.getEncoder().encodeToString(value.bytes()))
+                        .put(RequestFields.CONTENT_TYPE.name(), contentType(value));
+    }
+
+    /**
+     * The type to store bytes with.
+     *
+     * @throws RejectedException when it cannot be a header
+     */
+    public static String contentType(Value value) {
+        String type = value.contentType();
+        if (type == null) {
+            return BINARY;
+        }
+        if (!fitsHeader(type)) {
+            throw Exceptions.rejected(Failure.of(
+                    FailureCode.INVALID_REQUEST, "A content type must be printable ASCII, found \"" + type + "\""));
+        }
+        return type;
+    }
+
+    /** Whether a value that claims to be a document is certain to be one, without white space around it. A string is none. */
+    public static boolean isPlainDocument(Value value) {
+        byte[] bytes = value.bytes();
+        return value.contentType() == null && PlainDocument.end(bytes, 0) == bytes.length && bytes[0] != '"';
+    }
+
+    public static boolean fitsHeader(String text) {
+        return !text.isBlank() && text.chars().allMatch(c -> c >= ' ' && c <= '~');
+    }
+
+    /**
+     * The deadline to ask a node for when the caller waits this long: a tenth less, so that the node's answer, which
+     * says more than silence, arrives before the caller gives up.
+     */
+    public static long nodeBudgetMillis(long callerMillis) {
+        return Math.max(1, callerMillis - callerMillis / 10);
+    }
+}

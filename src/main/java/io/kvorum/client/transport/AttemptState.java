@@ -1,0 +1,42 @@
+package io.kvorum.client.transport;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.failover.EndpointStats;
+import io.kvorum.client.failover.Setback;
+
+/** How one attempt of a call at one endpoint has fared so far. */
+class AttemptState {
+    final Endpoint endpoint;
+    final EndpointStats stats;
+    /** When it was sent; before that, when it began. */
+    long sinceNanos = HttpTransport.nanoTime();
+
+    long tookMillis;
+    boolean open = true;
+    /** Null unless it has failed. */
+    Setback setback;
+    /** Milliseconds that the endpoint may take, so that as much is left for each of the others. */
+    final long share;
+
+    AttemptState(Endpoint endpoint, EndpointStats stats, long share) {
+        this.endpoint = endpoint;
+        this.stats = stats;
+        this.share = share;
+    }
+
+    long ageMillis() {
+        return NANOSECONDS.toMillis(HttpTransport.nanoTime() - sinceNanos);
+    }
+
+    /** Returns whether it was open. */
+    boolean close() {
+        if (!open) {
+            return false;
+        }
+        open = false;
+        tookMillis = ageMillis();
+        return true;
+    }
+}

@@ -1,0 +1,89 @@
+package io.kvorum.client.transport;
+
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.failover.HealthChecks.Report;
+import io.kvorum.cluster.Sickness;
+import io.kvorum.runtime.VertxContexts;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.RequestOptions;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Sends {@code GET /health/live}. Its response also tells the round trip, the cluster's time and whether the node is sick. Thread-safe. */
+final class HealthProbe {
+    static final String PATH = "/health/live";
+
+    /** An older probe may be stuck on a dead connection. */
+    private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final HttpTransport transport;
+    private final Map<Endpoint, Pending> pending = new ConcurrentHashMap<>();
+
+    private record Pending(long begunNanos, Promise<Report> report) {}
+
+    HealthProbe(HttpTransport transport) {
+        this.transport = transport;
+    }
+
+    /** As {@link #send}, but concurrent callers share a probe. Each gets the result on its own context. */
+    Future<Report> shared(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
+        Pending fresh = new Pending(HttpTransport.nanoTime(), Promise.promise());
+        Pending used = pending.merge(
+                endpoint,
+                fresh,
+                (old, unused) -> old.report.future().isComplete() || fresh.begunNanos - old.begunNanos > SHARED_NANOS
+                        ? fresh
+                        : old);
+        Promise<Report> own = VertxContexts.promise(transport.vertx().getOrCreateContext());
+        used.report.future().onComplete(own);
+        if (used.equals(fresh)) {
+            transport.countPooled(endpoint, send(connect, endpoint, millis)).onComplete(fresh.report);
+        }
+        return own.future();
+    }
+
+    /** Fails when no connection comes, or no response, within so many milliseconds each. */
+    Future<Report> send(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
+        RequestOptions question = new RequestOptions()
+                .setHost(endpoint.host())
+                .setPort(endpoint.port())
+                .setSsl(endpoint.ssl())
+                .setURI(endpoint.prefix() + PATH)
+                .setConnectTimeout(millis);
+        // Inside of compose, because a client that was closed throws.
+        return Future.succeededFuture()
+                .compose(now -> connect.apply(question))
+                .compose(request -> sendOn(request, endpoint, millis));
+    }
+
+    private Future<Report> sendOn(HttpClientRequest request, Endpoint endpoint, long millis) {
+        Promise<Report> report = Promise.promise();
+        long timer = transport.vertx().setTimer(millis, late -> {
+            report.tryFail(new IOException("no response to GET " + PATH + " within " + millis + " ms"));
+            request.reset();
+        });
+        long sentNanos = HttpTransport.nanoTime();
+        request.exceptionHandler(toldElsewhere -> {})
+                .send()
+                .compose(response -> {
+                    transport.heard(endpoint, response.headers(), sentNanos);
+                    if (response.statusCode() == 200) {
+                        transport
+                                .endpoints()
+                                .probed(endpoint, TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - sentNanos));
+                    }
+                    return response.end().map(new Report(response.statusCode(), response.getHeader(Sickness.HEADER)));
+                })
+                .onComplete(ended -> {
+                    transport.vertx().cancelTimer(timer);
+                    // An endpoint that hangs up is not frozen either.
+                    report.tryComplete(ended.succeeded() ? ended.result() : new Report(0, null));
+                });
+        return report.future();
+    }
+}

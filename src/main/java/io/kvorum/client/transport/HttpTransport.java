@@ -1,0 +1,523 @@
+package io.kvorum.client.transport;
+
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.connection.Authorization;
+import io.kvorum.client.connection.ClientTls;
+import io.kvorum.client.connection.Connector;
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.OldAddressCheck;
+import io.kvorum.client.failover.Endpoints;
+import io.kvorum.client.failover.HealthChecks;
+import io.kvorum.client.failover.KeyRouting;
+import io.kvorum.client.failover.RetryBudget;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.http.HttpRequests;
+import io.kvorum.client.http.LazyCall;
+import io.kvorum.client.http.Payload;
+import io.kvorum.client.http.SinglePayload;
+import io.kvorum.client.protocol.BatchItems;
+import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.cluster.Sickness;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.Attempt;
+import io.kvorum.request.Operation;
+import io.kvorum.request.retry.WriteIds;
+import io.kvorum.runtime.AddressCache;
+import io.kvorum.runtime.FreshNames;
+import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.runtime.WebRequests;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.ext.web.client.HttpResponse;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** The connections of one client, shared by all its requests; each request is an {@link HttpExchange}. */
+public final class HttpTransport {
+    private static final Clock CLOCK = new SystemClock();
+
+    /** A context comes back as a header, too, when it takes no more than half of what the node accepts of headers. */
+    private static final int MAX_HEADER_BYTES = 64 * 1024;
+    /**
+     * Nodes close connections that idled for a minute. Ours leave the pool well before, or a write could be sent into a
+     * connection that is just being closed and its outcome would be unknown for no good reason.
+     */
+    private static final int KEEP_ALIVE_SECONDS = 20;
+
+    /** What one read from a socket yields at most. Vert.x would cut it into eight pieces, and handle each by itself. */
+    private static final int CHUNK_BYTES = 64 * 1024;
+
+    /** Room for more of an answer than this is made only as it arrives. */
+    private static final int MOST_RESERVED_BYTES = 4 << 20;
+
+    /** Watches and long polls at one endpoint. Each holds a connection of its own. */
+    private static final int MOST_LONG_REQUESTS = 10_000;
+
+    /** A cluster that took no ids so long ago may have been upgraded. */
+    private static final long TIME_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final Pattern TIME = Pattern.compile("[0-9]{1,14}");
+    private static final String HEALTH = HealthProbe.PATH;
+
+    private final Vertx vertx;
+    private final KvClientOptions options;
+    private final int maxRounds;
+    private final FreshNames names;
+    private final HttpClient http;
+    private final Connector connector;
+    /** Watches and long polls have a pool of their own, so that they never keep other requests waiting. */
+    private final HttpClient longHttp;
+
+    private final Connector longConnector;
+    private final OldAddressCheck oldAddresses;
+    private final Endpoints endpoints;
+    private final HealthProbe probe = new HealthProbe(this);
+    private final HealthChecks healthChecks;
+    private final RetryBudget budget = new RetryBudget(HttpTransport::nanoTime);
+
+    /** Null if writes get no ids. */
+    private final WriteIds writeIds;
+
+    private volatile boolean closed;
+    private final Authorization authorization;
+    private final RefusalDelay refusalDelay = new RefusalDelay(HttpTransport::nanoTime);
+
+    /** The single requests in each endpoint's pool, with a connection or waiting for one. */
+    private final Map<Endpoint, AtomicInteger> pooled = new ConcurrentHashMap<>();
+
+    /** Null when all calls prefer the first endpoint. */
+    private final KeyRouting routing;
+
+    /** Where all calls of keys run, so that they can meet in batches. It belongs to no verticle. Null without batching. */
+    private final Context batchContext;
+
+    /** Used on {@link #batchContext}. */
+    private final Outboxes outboxes;
+
+    private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
+    private final ReadSizes readSizes = new ReadSizes();
+    /** For requests that run on the context of their caller. */
+    private final Scheduler timers = new ContextTimers();
+
+    /** Connections on which a node has taken the client's certificate. */
+    private final Set<HttpConnection> admitted =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    public HttpTransport(Vertx vertx, KvClientOptions options) {
+        this(vertx, options, Integer.MAX_VALUE);
+    }
+
+    /** @param maxRounds how often a call may try each endpoint */
+    public HttpTransport(Vertx vertx, KvClientOptions options, int maxRounds) {
+        this.maxRounds = maxRounds;
+        this.vertx = vertx;
+        this.options = options;
+        this.endpoints = new Endpoints(options, HttpTransport::nanoTime);
+        this.authorization = new Authorization(options.credentials(), HttpTransport::nanoTime);
+        HttpClientOptions settings = ClientTls.options(options.credentials())
+                .setConnectTimeout((int) Math.min(options.connectTimeout().toMillis(), Integer.MAX_VALUE))
+                .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
+                .setMaxHeaderSize(MAX_HEADER_BYTES);
+        this.names = new FreshNames(vertx);
+        AddressCache addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
+        this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
+        this.connector = new Connector(http, addresses, HttpTransport::nanoTime);
+        this.longHttp = client(settings, MOST_LONG_REQUESTS);
+        this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
+        this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
+        List<Endpoint> all = endpoints.inOrder();
+        this.routing = options.routeByKey() && all.size() > 1
+                ? new KeyRouting(all, endpoint -> ask(endpoint, KeyRouting.RANGES), HttpTransport::nanoTime)
+                : null;
+        Context own = VertxContexts.create(vertx);
+        Scheduler ownTimers = new VertxScheduler(vertx, own, CLOCK);
+        this.batchContext = options.batching() ? own : null;
+        this.outboxes = batchContext == null ? null : new Outboxes(this, ownTimers);
+        // These probes use connections that no call waits for.
+        this.healthChecks = new HealthChecks(
+                endpoints,
+                ownTimers,
+                HttpTransport::nanoTime,
+                endpoint -> probe.send(
+                        longConnector::request,
+                        endpoint,
+                        options.connectTimeout().toMillis()));
+        // Over one connection, calls take effect in order, and a retry would overtake the later ones.
+        this.writeIds = options.retryWrites() && options.connections() > 1
+                ? new WriteIds(HttpTransport::nanoTime, () -> new SecureRandom().nextLong())
+                : null;
+    }
+
+    private HttpClient client(HttpClientOptions settings, int connections) {
+        return vertx.httpClientBuilder()
+                .with(settings)
+                .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(options.waitQueue()))
+                // The requests of a broken connection fail with the cause. Without a handler Vert.x also logs an error.
+                .withConnectHandler(connection -> connection.exceptionHandler(toldElsewhere -> {}))
+                .build();
+    }
+
+    /**
+     * Sends a request and follows it to its answer or failure, always within its timeout.
+     *
+     * @param timeout null for the client's default, and then the node's default deadline applies too
+     */
+    public <T> Future<T> send(HttpCall<T> call, Duration timeout) {
+        return send(
+                new SinglePayload<>(call, Payload.Policy.ONCE), timeout, timeout != null ? timeout : options.timeout());
+    }
+
+    /**
+     * Sends a request and follows it to its answer or failure.
+     *
+     * @param timeout that the node is told; null for its own default
+     * @param patience that the client has
+     */
+    public <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience) {
+        return send(call, timeout, patience, null);
+    }
+
+    /** Sends a read that a node may hold for so long, on top of its timeout. */
+    public <T> Future<T> longPoll(HttpCall<T> call, Duration timeout, long waitMillis) {
+        return send(
+                new SinglePayload<>(call, Payload.Policy.ONCE),
+                timeout,
+                timeout != null ? timeout : options.timeout(),
+                waitMillis);
+    }
+
+    private <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience, Long waitMillis) {
+        return start(new HttpExchange<>(this, call, timers, timeout, patience, waitMillis, endpoints.inOrder()));
+    }
+
+    /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
+    public <T> Future<T> sendOfKey(KvRequest request, Function<HttpCall.Answer, T> reader) {
+        boolean fitsBatch = batchContext != null
+                && BatchItems.fits(request)
+                && !(request.operation() == Operation.GET && readSizes.areLarge());
+        LazyCall<T> lazy =
+                fitsBatch ? HttpRequests.lazily(request, reader) : LazyCall.of(HttpRequests.of(request, reader));
+        Payload<T> call = new SinglePayload<>(lazy, request, writeIds);
+        Duration timeout = request.timeout();
+        Duration patience = timeout != null ? timeout : options.timeout();
+        if (batchContext == null) {
+            Future<T> result = start(new HttpExchange<>(this, call, timers, timeout, patience, null, byKey(request)));
+            return routing == null ? result : result.andThen(ended -> readRuns.saw(ended.result()));
+        }
+        Context caller = vertx.getOrCreateContext();
+        Promise<T> told = Promise.promise();
+        Supplier<Future<T>> exchanged = () -> {
+            List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
+            return new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
+                    .startInOutboxes(request, fitsBatch);
+        };
+        // Inside of compose, so that the caller hears of whatever is thrown.
+        batchContext.runOnContext(
+                v -> Future.succeededFuture().compose(now -> exchanged.get()).onComplete(result -> {
+                    readRuns.saw(result.result());
+                    readSizes.saw(result.result());
+                    caller.runOnContext(back -> told.handle(result));
+                }));
+        return told.future();
+    }
+
+    private List<Endpoint> byKey(KvRequest request) {
+        // With one connection, all calls of a key must share an endpoint to stay in order.
+        if (routing != null && options.connections() > 1 && request.needsRound()) {
+            return endpoints.inOrder(routing.preferredForRound(request.key()));
+        }
+        if (routing != null && options.connections() > 1 && readRuns.takes(request)) {
+            return endpoints.nearestFirst(routing.preferredBy(request.key()));
+        }
+        return routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
+    }
+
+    /** Over one connection, calls take effect in the order in which they were made. A read must then stay behind the writes of its key. */
+    private List<Endpoint> inBatches(KvRequest request) {
+        return routing != null && options.connections() > 1 && readRuns.takes(request) && outboxes.expectBatches()
+                ? endpoints.nearestFirst(routing.preferredInRun(request.key(), readRuns.next()))
+                : byKey(request);
+    }
+
+    /** Sends a request to this endpoint and to no other. */
+    <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
+        return start(new HttpExchange<>(
+                this,
+                new SinglePayload<>(call, Payload.Policy.ONCE),
+                timers,
+                null,
+                options.timeout(),
+                null,
+                List.of(endpoint)));
+    }
+
+    private <T> Future<T> start(HttpExchange<T> exchange) {
+        Context context = vertx.getOrCreateContext();
+        if (context == Vertx.currentContext()) {
+            exchange.start();
+        } else {
+            context.runOnContext(v -> exchange.start());
+        }
+        return exchange.result();
+    }
+
+    public Outboxes outboxes() {
+        return outboxes;
+    }
+
+    public HealthChecks healthChecks() {
+        return healthChecks;
+    }
+
+    RetryBudget budget() {
+        return budget;
+    }
+
+    public WriteIds writeIds() {
+        return writeIds;
+    }
+
+    int maxRounds() {
+        return maxRounds;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Whether a write should first ask the endpoint for the cluster's time. */
+    boolean lacksTime(Endpoint endpoint) {
+        return !writeIds.knowsTime() && !endpoints.stats(endpoint).wasHeardSince(nanoTime() - TIME_RECHECK_NANOS);
+    }
+
+    /** Takes the head of a response about keys. A healthy node that tells no time takes no ids, as after a restore into an older release. */
+    void heard(Endpoint endpoint, HttpClientResponse response, long sentNanos) {
+        MultiMap headers = response.headers();
+        heard(endpoint, headers, sentNanos);
+        boolean wasRead = response.statusCode() == 200 || response.statusCode() == 400;
+        if (writeIds != null
+                && wasRead
+                && !headers.contains(Attempt.TIME_HEADER)
+                && headers.contains(HttpCall.REQUEST_ID)
+                && !headers.contains(Sickness.HEADER)) {
+            writeIds.forgetTime();
+        }
+    }
+
+    /** Takes what the headers of any response say about the node and the time. */
+    void heard(Endpoint endpoint, MultiMap headers, long sentNanos) {
+        String time = writeIds == null ? null : headers.get(Attempt.TIME_HEADER);
+        if (time != null && TIME.matcher(time).matches()) {
+            writeIds.hear(Long.parseLong(time), sentNanos);
+        }
+        endpoints.heard(endpoint, headers.contains(Sickness.HEADER));
+    }
+
+    static String newRequestId() {
+        return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** A request with the client's token. */
+    RequestOptions requestOptions(Endpoint endpoint, HttpMethod method, String uri, String requestId) {
+        RequestOptions request = new RequestOptions()
+                .setMethod(method)
+                .setHost(endpoint.host())
+                .setPort(endpoint.port())
+                .setSsl(endpoint.ssl())
+                .setURI(uri)
+                .putHeader(HttpCall.REQUEST_ID, requestId);
+        String header = authorization.header();
+        return header == null ? request : request.putHeader("Authorization", header);
+    }
+
+    /** Reads an answer to its end, within this client's limit. */
+    Future<HttpCall.Answer> wholeAnswer(HttpClientResponse response, String requestId) {
+        Promise<HttpCall.Answer> whole = Promise.promise();
+        // The decoder refuses a length that is no number.
+        String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
+        Buffer body = Buffer.buffer(
+                declared == null ? 0 : (int) Math.min(Long.parseLong(declared.strip()), MOST_RESERVED_BYTES));
+        response.exceptionHandler(whole::tryFail);
+        response.handler(chunk -> {
+            if (body.length() + (long) chunk.length() > options.maxAnswerBytes()) {
+                whole.tryFail(answerTooLong());
+                response.request().reset();
+            } else {
+                body.appendBuffer(chunk);
+            }
+        });
+        response.endHandler(
+                v -> whole.tryComplete(HttpCall.Answer.of(response.statusCode(), response.headers(), body, requestId)));
+        return whole.future();
+    }
+
+    IOException answerTooLong() {
+        return new IOException("the response is longer than " + options.maxAnswerBytes() + " bytes");
+    }
+
+    /**
+     * Asks an endpoint for its health. The port of a frozen node takes connections and nothing answers: a write would be lost in
+     * it, with an unknown outcome. Any answer will do, for not every proxy lets the question pass.
+     */
+    Future<?> hear(Endpoint endpoint) {
+        return probe.shared(
+                connector::request,
+                endpoint,
+                Math.max(options.timeout().toMillis(), options.connectTimeout().toMillis()));
+    }
+
+    private Future<?> hearAt(Endpoint endpoint, SocketAddress address) {
+        return probe.send(
+                question -> longHttp.request(question.setServer(address)),
+                endpoint,
+                options.connectTimeout().toMillis());
+    }
+
+    /** Sends a request as {@link WebRequests#send} does, with this client's limit on answers. */
+    Future<HttpResponse<Buffer>> byWebClient(
+            Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions request, Buffer body) {
+        return WebRequests.send(http, connect, request, body, options.maxAnswerBytes());
+    }
+
+    public Vertx vertx() {
+        return vertx;
+    }
+
+    public KvClientOptions options() {
+        return options;
+    }
+
+    /** A request to one endpoint, once it has a connection. */
+    Future<HttpClientRequest> request(Endpoint endpoint, RequestOptions question) {
+        // The response tells of failures too. Without this handler, Vert.x logs every abandoned attempt as an error.
+        return request(connector, endpoint, question).map(request -> request.exceptionHandler(toldElsewhere -> {}));
+    }
+
+    /** As {@link #request}, for a watch or a long poll. */
+    public Future<HttpClientRequest> longRequest(Endpoint endpoint, RequestOptions question) {
+        return request(longConnector, endpoint, question).map(request -> {
+            if (question.getServer() instanceof SocketAddress address) {
+                oldAddresses.add(endpoint, address, request.connection());
+            }
+            return request.exceptionHandler(toldElsewhere -> {});
+        });
+    }
+
+    private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions question) {
+        Future<HttpClientRequest> connected = pool.request(question);
+        if (!endpoint.ssl() || !ClientTls.mayShowCertificate(options.credentials())) {
+            return connected;
+        }
+        return connected.compose(request -> admitted.contains(request.connection())
+                ? connected
+                : admit(endpoint, request, question.getConnectTimeout()).compose(taken -> pool.request(question)));
+    }
+
+    /**
+     * Spends the first request of a connection on a harmless question. With TLS 1.3 a node judges the certificate when the client is
+     * sending already, and its alert may get lost as it hangs up. A write would be left with an unknown outcome.
+     */
+    private Future<Void> admit(Endpoint endpoint, HttpClientRequest request, long millis) {
+        request.headers().clear();
+        return request.setMethod(HttpMethod.GET)
+                .setURI(endpoint.prefix() + HEALTH)
+                .idleTimeout(millis)
+                .send()
+                .compose(HttpClientResponse::end)
+                .andThen(answer -> {
+                    if (answer.succeeded()) {
+                        admitted.add(request.connection());
+                    }
+                })
+                .recover(failure -> Future.failedFuture(
+                        failure instanceof TimeoutException || Handshakes.refusedOurCertificate(failure)
+                                ? failure
+                                : new IOException("the node closed the connection after the"
+                                        + " handshake; check that the client certificate"
+                                        + " has not expired and allows clientAuth")));
+    }
+
+    public Authorization authorization() {
+        return authorization;
+    }
+
+    /** Counts a request until it ends. */
+    <T> Future<T> countPooled(Endpoint endpoint, Future<T> request) {
+        AtomicInteger count = pooled.computeIfAbsent(endpoint, first -> new AtomicInteger());
+        count.incrementAndGet();
+        return request.andThen(ended -> count.decrementAndGet());
+    }
+
+    /** The pool would say so too, but only to a request that was built, and with a stack trace. */
+    boolean isPoolFull(Endpoint endpoint) {
+        AtomicInteger count = pooled.get(endpoint);
+        return count != null && count.get() - options.connections() >= options.waitQueue();
+    }
+
+    RefusalDelay refusalDelay() {
+        return refusalDelay;
+    }
+
+    public Endpoints endpoints() {
+        return endpoints;
+    }
+
+    public Future<Void> close() {
+        closed = true;
+        oldAddresses.close();
+        names.close();
+        return Future.join(http.close(), longHttp.close()).mapEmpty();
+    }
+
+    /** Timers of Vert.x, which run on the context that sets them. */
+    private final class ContextTimers implements Scheduler {
+        @Override
+        public void soon(Runnable task) {
+            vertx.runOnContext(now -> task.run());
+        }
+
+        @Override
+        public Cancellable after(long delayMillis, Runnable task) {
+            long timer = vertx.setTimer(delayMillis, id -> task.run());
+            return () -> vertx.cancelTimer(timer);
+        }
+    }
+
+    /** Monotonic nanoseconds, for deadlines and backoff. */
+    public static long nanoTime() {
+        return CLOCK.nanoTime();
+    }
+}

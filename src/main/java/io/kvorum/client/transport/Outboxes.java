@@ -1,0 +1,57 @@
+package io.kvorum.client.transport;
+
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.port.Scheduler;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The outboxes of one client. They share one {@link Gathering}, because a caller's next call may be for another endpoint. Used on one context. */
+public final class Outboxes {
+    private final HttpTransport transport;
+    private final Scheduler scheduler;
+    private final Map<Endpoint, Outbox> byEndpoint = new LinkedHashMap<>();
+    private final Gathering gathering;
+
+    Outboxes(HttpTransport transport, Scheduler scheduler) {
+        this.transport = transport;
+        this.scheduler = scheduler;
+        this.gathering = new Gathering(scheduler, this::isAnyBusy, this::flushAll);
+    }
+
+    private boolean isAnyBusy() {
+        for (Outbox outbox : byEndpoint.values()) {
+            if (outbox.isBusy()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void flushAll() {
+        List.copyOf(byEndpoint.values()).forEach(Outbox::flush);
+    }
+
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    void add(Endpoint endpoint, Outbox.Call call) {
+        byEndpoint
+                .computeIfAbsent(endpoint, first -> new Outbox(transport, scheduler, gathering, endpoint))
+                .add(call);
+        gathering.callCame();
+    }
+
+    /** Whether so many calls are waiting, under way or expected that one more is likely to share a batch. */
+    boolean expectBatches() {
+        if (gathering.isOn()) {
+            return true;
+        }
+        int calls = 0;
+        for (Outbox outbox : byEndpoint.values()) {
+            calls += outbox.calls();
+        }
+        return calls >= Outbox.BUSY;
+    }
+}

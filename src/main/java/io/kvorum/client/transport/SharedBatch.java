@@ -1,0 +1,212 @@
+package io.kvorum.client.transport;
+
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.protocol.BatchResults;
+import io.kvorum.failure.FailureCode;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One {@code POST /kv} that carries calls which know nothing of each other. Each gets its result as soon as that arrives, in the form of
+ * the answer to a single request. Used on one context.
+ */
+final class SharedBatch {
+    private static final String PATH = "/kv";
+    private static final Map<String, String> HEADERS =
+            Map.of("Accept", "application/json", "Content-Type", "application/json", "X-Kvorum-Order", "any");
+
+    private final HttpTransport transport;
+    private final Endpoint endpoint;
+    private final List<Outbox.Call> calls;
+    private final String requestId = HttpTransport.newRequestId();
+
+    /** The calls that were sent, by their places in the batch. Null where one has its answer, or has stopped waiting. */
+    private final List<Outbox.Call> items = new ArrayList<>();
+
+    private int awaited;
+    private int results;
+    private End end = End.DONE;
+
+    /** What a batch has shown of its endpoint. */
+    enum End {
+        /** Each call has been told its answer or failure. */
+        DONE,
+        /** The same, but an older node answered, in the order of the items. */
+        IN_ORDER,
+        /** The batch as such was refused, and no item began. No call has been told, and each may still pass alone. */
+        REFUSED
+    }
+
+    SharedBatch(HttpTransport transport, Endpoint endpoint, List<Outbox.Call> calls) {
+        this.transport = transport;
+        this.endpoint = endpoint;
+        this.calls = calls;
+    }
+
+    /** Asks whether an endpoint answers items in any order. The one item is empty, so that every node refuses it and does nothing. */
+    static HttpCall<Boolean> probe() {
+        return new HttpCall<>(HttpMethod.POST, PATH, Map.of(), HEADERS, Buffer.buffer("[{}]"), false, answer -> {
+            List<Integer> numbers = new ArrayList<>();
+            new BatchResults(Integer.MAX_VALUE, result -> numbers.add(result.item()))
+                    .add(answer.body().getBytes());
+            return answer.status() == 200 && numbers.equals(List.of(1));
+        });
+    }
+
+    /** The result completes when the request has ended, and never fails. */
+    Future<End> send() {
+        long patience = 0;
+        for (Outbox.Call call : calls) {
+            patience = Math.max(patience, call.patienceMillis());
+        }
+        RequestOptions options = transport
+                .requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
+                .setConnectTimeout(patience);
+        HEADERS.forEach(options::putHeader);
+        // Inside of compose, because a client that was closed throws.
+        return Future.succeededFuture()
+                .compose(now -> transport.request(endpoint, options))
+                .onFailure(unsent -> calls.forEach(call -> call.failed(unsent)))
+                .compose(this::sendOn)
+                .transform(ended -> {
+                    if (end != End.REFUSED && awaited > 0) {
+                        failRest(
+                                ended.failed()
+                                        ? ended.cause()
+                                        : new IOException("the batch response has no result for this call"));
+                    }
+                    return Future.succeededFuture(end);
+                });
+    }
+
+    private Future<Void> sendOn(HttpClientRequest request) {
+        ByteArrayBuilder body = new ByteArrayBuilder();
+        for (Outbox.Call call : calls) {
+            if (call.isWanted()) {
+                int place = items.size();
+                items.add(call);
+                awaited++;
+                body.write(place == 0 ? '[' : ',');
+                body.write(call.send(requestId, () -> abandon(place, request)));
+            }
+        }
+        if (items.isEmpty()) {
+            request.reset();
+            return Future.succeededFuture();
+        }
+        body.write(']');
+        long sentNanos = HttpTransport.nanoTime();
+        return request.send(Buffer.buffer(body.toByteArray()))
+                .andThen(head -> {
+                    if (head.succeeded()) {
+                        transport.heard(endpoint, head.result(), sentNanos);
+                    }
+                })
+                .compose(response -> response.statusCode() == 200
+                        ? readResults(response)
+                        : transport
+                                .wholeAnswer(response, requestId)
+                                .onSuccess(this::answeredAsWhole)
+                                .mapEmpty());
+    }
+
+    /** The connection is given up with the last call that waits on it. */
+    private void abandon(int place, HttpClientRequest request) {
+        if (take(place) != null && awaited == 0) {
+            request.reset();
+        }
+    }
+
+    /** The call at this place, which is awaited no longer; null when there is none. */
+    private Outbox.Call take(int place) {
+        Outbox.Call call = place < items.size() ? items.set(place, null) : null;
+        if (call != null) {
+            awaited--;
+        }
+        return call;
+    }
+
+    private Future<Void> readResults(HttpClientResponse response) {
+        Promise<Void> read = Promise.promise();
+        String id = HttpCall.requestId(response.headers(), requestId);
+        BatchResults cutter = new BatchResults(transport.options().maxAnswerBytes(), result -> tell(result, id));
+        response.exceptionHandler(read::tryFail);
+        response.handler(piece -> cutter.add(piece.getBytes()));
+        response.endHandler(read::tryComplete);
+        return read.future();
+    }
+
+    private void tell(BatchResults.Result result, String id) {
+        results++;
+        int status = result.isOk() ? 200 : status(result.body());
+        if (result.item() == 0) {
+            // A load balancer may lead to nodes of several releases. What has neither a number nor a status is nobody's
+            // result.
+            if (status == 0) {
+                return;
+            }
+            end = End.IN_ORDER;
+        }
+        Outbox.Call call = take((result.item() == 0 ? results : result.item()) - 1);
+        if (call == null) {
+            return;
+        }
+        if (result.body() == null) {
+            call.failed(transport.answerTooLong());
+        } else if (status == 0) {
+            call.failed(new IOException("the call's result in the batch response is not a Kvorum response"));
+        } else {
+            call.answered(new HttpCall.Answer(status, result.body(), id, null, false));
+        }
+    }
+
+    /** 0 when the result has none. */
+    private static int status(Buffer bodyOrNull) {
+        try {
+            return bodyOrNull == null
+                    ? 0
+                    : JsonObjects.read("The result", bodyOrNull.getBytes()).getInteger("status", 0);
+        } catch (RuntimeException malformed) {
+            return 0;
+        }
+    }
+
+    /** A failed login or a server error would have met each call alone as well. Any other refusal may be one of batches only. */
+    private void answeredAsWhole(HttpCall.Answer answer) {
+        int status = answer.status();
+        boolean ofLogin =
+                status == FailureCode.UNAUTHENTICATED.status() || status == FailureCode.TOO_MANY_FAILED_LOGINS.status();
+        if (status >= 400 && status < 500 && !ofLogin && !(answer.failure(true) instanceof UnknownOutcomeException)) {
+            end = End.REFUSED;
+        } else if (status >= 400) {
+            for (int place = 0; place < items.size(); place++) {
+                Outbox.Call call = take(place);
+                if (call != null) {
+                    call.answered(answer);
+                }
+            }
+        }
+    }
+
+    private void failRest(Throwable failure) {
+        for (int place = 0; place < items.size(); place++) {
+            Outbox.Call call = take(place);
+            if (call != null) {
+                call.failed(failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Sends calls over HTTP, with retries, hedging and automatic batching. Begin at {@code HttpTransport}, then read {@code HttpExchange}
+ * for one call's attempts and {@code Outbox} for batches.
+ *
+ * <p>Internal: not part of the client's API.
+ */
+package io.kvorum.client.transport;

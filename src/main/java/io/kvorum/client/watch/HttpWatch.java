@@ -1,0 +1,309 @@
+package io.kvorum.client.watch;
+
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.RejectedException;
+import io.kvorum.client.WatchEvent;
+import io.kvorum.client.WatchOptions;
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.failover.FailureLog;
+import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Keys;
+import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.KeyChecksum;
+import io.kvorum.request.RequestFields;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/** A watch at one endpoint, as server-sent events. The body is read only while somebody waits for events. */
+public final class HttpWatch implements WatchTransport.Connection {
+    private static final String EVENTS = "text/event-stream";
+    private static final int LONGEST_REFUSAL = 64 * 1024;
+
+    private final HttpTransport transport;
+    private final Endpoint endpoint;
+    private final WatchOptions options;
+    private final Duration silence;
+    private final ServerSentEvents parser;
+    private final long begunNanos = HttpTransport.nanoTime();
+
+    private Promise<Void> renewal;
+    private HttpClientRequest request;
+    /** Null until the node has taken the watch. */
+    private HttpClientResponse stream;
+
+    private List<WatchEvent> arrived = new ArrayList<>();
+    private Promise<List<WatchEvent>> wanted;
+    private long timer = -1;
+    private Scheduler.Cancellable healthCheck = () -> {};
+    /** Why the connection is over. */
+    private KvClientException end;
+
+    private HttpWatch(HttpTransport transport, Endpoint endpoint, WatchOptions options, Duration silence) {
+        this.transport = transport;
+        this.endpoint = endpoint;
+        this.options = options;
+        this.silence = silence;
+        this.parser = new ServerSentEvents(transport.options().maxAnswerBytes());
+    }
+
+    /**
+     * Returns the transport for watches over HTTP.
+     *
+     * @param silence after which a stream counts as broken
+     */
+    public static WatchTransport over(HttpTransport transport, Duration silence) {
+        return new WatchTransport() {
+            @Override
+            public List<Node> nodes() {
+                transport.healthChecks().probeRested();
+                // Each is chosen when its turn comes, which may be days into the round.
+                List<Endpoint> untried = new ArrayList<>(transport.endpoints().inOrder());
+                return Collections.nCopies(untried.size(), options -> {
+                    Endpoint best = transport.endpoints().inOrder(untried).get(0);
+                    untried.remove(best);
+                    return new HttpWatch(transport, best, options, silence);
+                });
+            }
+
+            @Override
+            public boolean renewToken() {
+                transport.authorization().refused();
+                return transport.authorization().mayChange();
+            }
+        };
+    }
+
+    @Override
+    public Future<List<WatchEvent>> next() {
+        Promise<List<WatchEvent>> next = Promise.promise();
+        wanted = next;
+        if (end != null || !arrived.isEmpty()) {
+            handOver();
+        } else if (stream != null) {
+            read();
+        } else {
+            open(question());
+        }
+        return next.future();
+    }
+
+    private void read() {
+        expectWithin(silence);
+        stream.fetch(1);
+    }
+
+    private void expectWithin(Duration patience) {
+        transport.vertx().cancelTimer(timer);
+        timer = transport.vertx().setTimer(patience.toMillis(), id -> silent(patience));
+    }
+
+    /** @throws RejectedException when no UTF-8 can carry the key */
+    private RequestOptions question() {
+        RequestOptions question = new RequestOptions()
+                .setHost(endpoint.host())
+                .setPort(endpoint.port())
+                .setSsl(endpoint.ssl())
+                .setConnectTimeout(transport.options().timeout().toMillis())
+                // Who asks for an event stream by name is taken for a browser, and gets refusals as events.
+                .putHeader("Accept", "*/*");
+        StringBuilder uri = new StringBuilder(endpoint.prefix()).append("/kv");
+        if (options.exact()) {
+            uri.append('/').append(Keys.encode(options.prefix())).append('?');
+            question.putHeader(KeyChecksum.HEADER, KeyChecksum.of(options.prefix()));
+        } else {
+            uri.append('?').append(RequestFields.PREFIX.name()).append('=');
+            uri.append(Keys.encodeAny(options.prefix())).append('&');
+        }
+        uri.append(RequestFields.WATCH.name()).append("=true");
+        if (options.values()) {
+            uri.append('&').append(RequestFields.VALUES.name()).append("=true");
+        }
+        if (options.since() != null) {
+            question.putHeader("Last-Event-ID", options.since());
+        } else if (options.state()) {
+            uri.append('&').append(RequestFields.STATE.name()).append("=true");
+        }
+        return question.setURI(uri.toString());
+    }
+
+    private void open(RequestOptions question) {
+        expectWithin(transport.options().timeout());
+        if (!transport.authorization().isStale()) {
+            send(question);
+            return;
+        }
+        Context context = transport.vertx().getOrCreateContext();
+        renewal = Promise.promise();
+        renewal.future()
+                .onComplete(renewed -> context.runOnContext(back -> {
+                    renewal = null;
+                    if (renewed.failed()) {
+                        finish(WatchAnswers.passing(renewed.cause().getMessage(), null));
+                    } else if (end == null) {
+                        send(question);
+                    }
+                }));
+        transport.authorization().renew(renewal);
+    }
+
+    private void send(RequestOptions question) {
+        Context context = transport.vertx().getOrCreateContext();
+        healthCheck = transport
+                .healthChecks()
+                .watch(endpoint, why -> context.runOnContext(back -> finish(passing(why, null))));
+        String authorization = transport.authorization().header();
+        if (authorization != null) {
+            question.putHeader("Authorization", authorization);
+        }
+        Future.succeededFuture()
+                .compose(now -> transport.longRequest(endpoint, question))
+                .onComplete(this::connected, this::unreachable);
+    }
+
+    private void connected(HttpClientRequest connected) {
+        request = connected;
+        if (end != null) {
+            hangUp();
+        } else {
+            request.send().onComplete(this::answered, this::unreachable);
+        }
+    }
+
+    private void answered(HttpClientResponse response) {
+        response.exceptionHandler(broken -> finish(passing("the stream broke: " + FailureLog.reason(broken), broken)));
+        String type = String.valueOf(response.getHeader("Content-Type")).toLowerCase(Locale.ROOT);
+        if (response.statusCode() != 200 || !type.startsWith(EVENTS)) {
+            readRefusal(response);
+            return;
+        }
+        transport.endpoints().answered(endpoint, begunNanos);
+        stream = response.pause().handler(this::received).endHandler(v -> finish(passing("the stream ended", null)));
+        if (end == null) {
+            read();
+        }
+    }
+
+    private void readRefusal(HttpClientResponse response) {
+        Buffer body = Buffer.buffer();
+        response.endHandler(v -> finish(refusal(response, body))).handler(piece -> {
+            if (body.appendBuffer(piece).length() > LONGEST_REFUSAL) {
+                finish(refusal(response, body));
+            }
+        });
+    }
+
+    private KvClientException refusal(HttpClientResponse response, Buffer body) {
+        if (response.statusCode() == 200) {
+            transport.endpoints().failed(endpoint, begunNanos);
+            return passing("the response is not an event stream, so it is not a Kvorum response", null);
+        }
+        HttpCall.Answer answer =
+                new HttpCall.Answer(response.statusCode(), body, response.getHeader("X-Request-Id"), null, false);
+        if (answer.problem().isEmpty()) {
+            transport.endpoints().failed(endpoint, begunNanos);
+            return Exceptions.unavailable(answer.outage());
+        }
+        transport.endpoints().answered(endpoint, begunNanos);
+        return answer.refusesParameter(RequestFields.WATCH.name())
+                ? WatchAnswers.tooOld("The node at " + endpoint)
+                : Handshakes.explainRefusal(
+                        answer.failure(false), transport.options().credentials());
+    }
+
+    private void received(Buffer piece) {
+        if (end != null) {
+            return;
+        }
+        try {
+            parser.add(piece, arrived::add);
+        } catch (KvClientException failure) {
+            finish(failure);
+            return;
+        } catch (RuntimeException malformed) {
+            finish(passing("an event is not a Kvorum event", malformed));
+            return;
+        }
+        handOver();
+    }
+
+    private void silent(Duration patience) {
+        String limit = " within " + patience.toMillis() + " ms";
+        if (renewal != null) {
+            finish(WatchAnswers.passing("The token supplier or token file gave no response" + limit, null));
+            return;
+        }
+        transport.endpoints().failed(endpoint, begunNanos);
+        String trouble = request == null
+                ? "no connection" + limit
+                : "no event" + limit + ", although a node sends one every 5 seconds. The node is stuck,"
+                        + " or a proxy buffers the stream: in nginx, set proxy_buffering off";
+        finish(passing(trouble, null));
+    }
+
+    private void unreachable(Throwable failure) {
+        if (end == null) {
+            transport.endpoints().failed(endpoint, begunNanos);
+            String why =
+                    Handshakes.failed(failure) ? Handshakes.explain(endpoint, failure) : FailureLog.reason(failure);
+            finish(passing(why, failure));
+        }
+    }
+
+    private KvClientException passing(String trouble, Throwable cause) {
+        return WatchAnswers.passing(endpoint + ": " + trouble, cause);
+    }
+
+    private void finish(KvClientException why) {
+        if (end == null) {
+            end = why;
+            hangUp();
+            handOver();
+        }
+    }
+
+    /** Events that came before the end are handed over before it. */
+    private void handOver() {
+        transport.vertx().cancelTimer(timer);
+        Promise<List<WatchEvent>> next = wanted;
+        if (next == null) {
+            return;
+        }
+        wanted = null;
+        if (arrived.isEmpty() && end != null) {
+            next.fail(end);
+        } else {
+            List<WatchEvent> events = arrived;
+            arrived = new ArrayList<>();
+            next.complete(events);
+        }
+    }
+
+    private void hangUp() {
+        healthCheck.cancel();
+        if (renewal != null) {
+            transport.authorization().forget(renewal);
+        }
+        if (request != null) {
+            request.reset();
+        }
+    }
+
+    @Override
+    public void close() {
+        wanted = null;
+        finish(passing("the watch was closed", null));
+    }
+}

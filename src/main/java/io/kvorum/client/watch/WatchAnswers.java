@@ -1,0 +1,99 @@
+package io.kvorum.client.watch;
+
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.KeyEntry;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.WatchEvent;
+import io.kvorum.client.http.PlainAnswers;
+import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.Requests;
+import io.kvorum.failure.FailureCode;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+
+/** Turns what nodes send to a watch into events and failures, the same for every transport. */
+public final class WatchAnswers {
+    private WatchAnswers() {}
+
+    /** As {@link #event(String, JsonObject, String, Documents)}, for data that came as bytes. */
+    static WatchEvent event(String name, Buffer data, String id) {
+        byte[] json = data.getBytes();
+        KeyEntry plain = name.equals("put") ? PlainAnswers.entryOrNull(json) : null;
+        return plain != null ? put(plain) : event(name, JsonObjects.read("The event", json), id, Documents.spelt(data));
+    }
+
+    /**
+     * Reads one event.
+     *
+     * @param id null when none came with the event
+     * @return null for an event that only a newer client knows
+     * @throws KvClientException for the event {@code error}; some other {@link RuntimeException} when the event is malformed
+     */
+    public static WatchEvent event(String name, JsonObject data, String id, Documents documents) {
+        return switch (name) {
+            case "put" -> put(Answers.entry(data, documents));
+            case "delete" -> new WatchEvent(WatchEvent.Type.DELETE, key(data), null, null, null);
+            case "expire" -> new WatchEvent(WatchEvent.Type.EXPIRE, key(data), null, checked(id), null);
+            case "resync" -> new WatchEvent(WatchEvent.Type.RESYNC, null, null, checked(id), null);
+            case "synced" -> new WatchEvent(WatchEvent.Type.SYNCED, null, null, checked(id), null);
+            case "stale" -> stale(Answers.failure(data, FailureCode.UNAVAILABLE.status(), false, null));
+            case "error" ->
+                throw Answers.isOwn(data)
+                        ? lasting(Answers.failure(data, FailureCode.INTERNAL.status(), false, null))
+                        : passing("An error event is not a Kvorum event", null);
+            default -> null;
+        };
+    }
+
+    private static WatchEvent put(KeyEntry entry) {
+        return new WatchEvent(WatchEvent.Type.PUT, entry.key(), entry, null, null);
+    }
+
+    static WatchEvent stale(KvClientException problem) {
+        return new WatchEvent(WatchEvent.Type.STALE, null, null, null, problem);
+    }
+
+    /** A failure that the client found itself, and that another attempt may not meet. */
+    public static UnavailableException passing(String detail, Throwable cause) {
+        return Exceptions.unavailable(
+                Failure.of(FailureCode.UNAVAILABLE, detail).because(cause));
+    }
+
+    /** A node that is older than watch means to callers what a cluster in the middle of its upgrade means, so it has that code. */
+    public static KvClientException tooOld(String node) {
+        FailureCode code = FailureCode.LEVEL_NOT_REACHED;
+        String detail = node + " runs a release that does not support watches or waiting reads. Upgrade all nodes to"
+                + " 0.3.0 or later";
+        return Exceptions.conflict(new Failure(code.code(), code.status(), detail, null, null));
+    }
+
+    static KvClientException tooLong(int longest) {
+        return Exceptions.rejected(Failure.of(
+                FailureCode.TOO_LARGE,
+                "An event is longer than " + longest + " bytes. Raise maxAnswerBytes, or watch without values"));
+    }
+
+    private static KvClientException lasting(KvClientException failure) {
+        if (!failure.retryable()) {
+            return failure;
+        }
+        String requestId = failure.requestId().orElse(null);
+        return Exceptions.rejected(
+                new Failure(failure.codeText(), failure.status(), failure.detail(), requestId, null));
+    }
+
+    private static String key(JsonObject data) {
+        return Answers.required(data, "key");
+    }
+
+    private static String checked(String id) {
+        if (id == null || !Requests.fitsHeader(id)) {
+            throw new IllegalArgumentException("The event has no id to resume with");
+        }
+        return id;
+    }
+}

@@ -1,0 +1,63 @@
+package io.kvorum.client.connection;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.port.Names;
+import io.kvorum.runtime.AddressCache;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.ManualScheduler;
+import io.kvorum.testing.NeedsLoopbackAliases;
+import io.kvorum.testing.SystemMessages;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.junit5.VertxExtension;
+import java.net.ConnectException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(VertxExtension.class)
+@NeedsLoopbackAliases
+class ConnectorTest {
+    private static Vertx vertx;
+    private final HttpServer server = await(vertx.createHttpServer()
+            .requestHandler(request -> request.response().end(request.getHeader("Host")))
+            .listen(0, "127.0.0.9"));
+
+    @BeforeAll
+    static void shareVertx(Vertx provided) {
+        vertx = provided;
+    }
+
+    private Future<HttpClientRequest> request(String... addresses) {
+        ManualClock clock = new ManualClock();
+        Names names = (name, found, failed) -> found.accept(List.of(addresses));
+        AddressCache cache = AddressCache.forClient(vertx, names, clock::nanoTime, new ManualScheduler(clock));
+        Connector connector = new Connector(vertx.createHttpClient(), cache, clock::nanoTime);
+        return connector.request(new RequestOptions()
+                .setHost("localhost")
+                .setPort(server.actualPort())
+                .setConnectTimeout(30_000));
+    }
+
+    @Test
+    void a_server_is_found_at_any_address_of_its_name() {
+        String host = await(request("127.0.0.1", "127.0.0.8", "127.0.0.9")
+                        // In one step on the event loop, or the body may pass before anybody asks for it.
+                        .compose(request -> request.send().compose(response -> response.body())))
+                .toString();
+        assertThat(host).isEqualTo("localhost:" + server.actualPort());
+    }
+
+    @Test
+    void a_name_where_nobody_is_says_so() {
+        assertThat(failure(request("127.0.0.1", "127.0.0.8"), ConnectException.class))
+                .hasMessageContaining(SystemMessages.connectionRefused());
+    }
+}

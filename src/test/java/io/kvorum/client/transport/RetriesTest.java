@@ -1,0 +1,290 @@
+package io.kvorum.client.transport;
+
+import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.client.AddOptions;
+import io.kvorum.client.AddResult;
+import io.kvorum.client.BatchOutcome;
+import io.kvorum.client.BatchRequest;
+import io.kvorum.client.FakeHttpNode;
+import io.kvorum.client.FakeStore;
+import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.ListOptions;
+import io.kvorum.client.OneEventLoop;
+import io.kvorum.client.RejectedException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Attempt;
+import io.kvorum.version.Window;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two scripted nodes that pass every probe. The deadline is a day, so no call ends by waiting for it. */
+@ExtendWith(VertxExtension.class)
+class RetriesTest {
+    private final List<Sent> sent = new CopyOnWriteArrayList<>();
+    private volatile Consumer<Sent> script = Sent::succeed;
+    private volatile boolean takesIds = true;
+    private Vertx vertx;
+    private FakeHttpNode first;
+    private KvClientOptions options;
+    private KvClient client;
+
+    private record Sent(int node, HttpServerRequest request, String body) {
+        String field(String name) {
+            return request.getParam(name);
+        }
+
+        List<JsonObject> items() {
+            return body.lines().map(JsonObject::new).toList();
+        }
+
+        JsonObject result() {
+            return JsonObject.of(
+                    "status", 200, "key", "k", "value", node, "timestamp", node + ".00000", "keys", List.of());
+        }
+
+        void succeed() {
+            request.response().end(result().encode());
+        }
+
+        void refuse(FailureCode code) {
+            request.response()
+                    .setStatusCode(code.status())
+                    .end(FakeStore.problem(code).encode());
+        }
+
+        void answerItems(Function<JsonObject, JsonObject> each) {
+            request.response()
+                    .end(items().stream().map(each).map(JsonObject::encode).collect(Collectors.joining("\n")));
+        }
+    }
+
+    @BeforeEach
+    void start(@ProvidedBy(OneEventLoop.class) Vertx provided) {
+        vertx = provided;
+        first = node(1);
+        options = KvClientOptions.of(first.endpoint(), node(2).endpoint())
+                .timeout(Duration.ofDays(1))
+                .backoff(Duration.ofDays(1))
+                .connectTimeout(Duration.ofMinutes(1))
+                .connections(200);
+        client = KvClient.http(vertx, options);
+    }
+
+    private FakeHttpNode node(int number) {
+        FakeHttpNode node = FakeHttpNode.start(vertx);
+        node.overrideWithBody((request, body) -> {
+            if (takesIds) {
+                request.response().putHeader(Attempt.TIME_HEADER, Long.toString(System.currentTimeMillis()));
+            }
+            if (request.path().startsWith("/kv") && !body.toString().equals("[{}]")) {
+                Sent call = new Sent(number, request, body.toString());
+                sent.add(call);
+                script.accept(call);
+            } else {
+                request.response().end("{}");
+            }
+        });
+        return node;
+    }
+
+    private void script(Consumer<Sent> atFirst, Consumer<Sent> atSecond) {
+        script = call -> (call.node == 1 ? atFirst : atSecond).accept(call);
+    }
+
+    private List<Future<AddResult>> adds(int count) {
+        return IntStream.range(0, count).mapToObj(i -> client.add("k", 1)).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closed", "504", "proxy", "hung"})
+    void a_write_in_doubt_is_repeated_with_its_id_and_later_calls_avoid_the_node(String fault) {
+        script(
+                call -> {
+                    switch (fault) {
+                        case "closed" -> call.request.connection().close();
+                        case "504" -> call.refuse(FailureCode.OUTCOME_UNKNOWN);
+                        case "proxy" ->
+                            call.request.response().setStatusCode(502).end();
+                        default -> {}
+                    }
+                },
+                Sent::succeed);
+        assertThat(await(client.add("k", 1)).value()).isEqualTo(2);
+        assertThat(sent.get(1).field("id")).isNotNull().isEqualTo(sent.get(0).field("id"));
+        assertThat(sent).extracting(call -> call.field("first")).startsWith("true", null);
+        for (int i = 0; i < 20; i++) {
+            await(client.list(ListOptions.DEFAULT));
+        }
+        assertThat(sent).filteredOn(call -> call.node == 1).hasSizeLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"old cluster", "turned off", "one connection"})
+    void a_write_without_an_id_is_sent_once(String why) {
+        takesIds = !why.equals("old cluster");
+        client = KvClient.http(
+                vertx,
+                KvClientOptions.fromJson(options.retryWrites(!why.equals("turned off"))
+                        .connections(why.equals("one connection") ? 1 : 2)
+                        .toJson()));
+        script(call -> call.request.connection().close(), Sent::succeed);
+        failure(client.add("k", 1), UnknownOutcomeException.class);
+        assertThat(sent).extracting(call -> call.request.query()).containsExactly("add=1");
+    }
+
+    @Test
+    void the_first_write_is_not_sent_into_a_frozen_node_even_without_ids() {
+        takesIds = false;
+        first.fallSilent();
+        await(client.put("k", "v"));
+        assertThat(first.requests()).isEmpty();
+    }
+
+    @Test
+    void an_exceeded_quota_ends_the_call_and_costs_the_node_nothing() {
+        script = call -> call.refuse(FailureCode.QUOTA_EXCEEDED);
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(failure(client.put("k", "v"), RejectedException.class).code())
+                    .contains(FailureCode.QUOTA_EXCEEDED);
+        }
+
+        assertThat(sent).hasSize(20);
+    }
+
+    @Test
+    void an_exceeded_quota_does_not_speak_for_an_earlier_attempt_in_doubt() {
+        script = call -> call.refuse(sent.size() == 1 ? FailureCode.OUTCOME_UNKNOWN : FailureCode.QUOTA_EXCEEDED);
+
+        failure(client.add("k", 1), UnknownOutcomeException.class);
+
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void a_hedged_write_whose_attempts_were_all_refused_is_definitely_not_applied() {
+        script = call -> {
+            if (sent.size() == 2) {
+                sent.get(0).refuse(FailureCode.DISK_FULL);
+            }
+            if (sent.size() >= 2) {
+                call.refuse(FailureCode.DISK_FULL);
+            }
+        };
+
+        assertThat(failure(client.add("k", 1), UnavailableException.class).code())
+                .contains(FailureCode.DISK_FULL);
+    }
+
+    @Test
+    void the_refusal_of_a_first_attempt_is_ignored_once_its_twin_was_sent() {
+        script(call -> {}, twin -> {
+            sent.get(0).refuse(FailureCode.NOT_FOUND);
+            vertx.setTimer(20, later -> twin.succeed());
+        });
+        assertThat(await(client.take("k")).found()).isTrue();
+    }
+
+    @Test
+    void a_plain_write_ends_only_with_its_latest_attempt_whose_window_follows_the_first() {
+        script(call -> {}, twin -> {
+            sent.get(0).succeed();
+            vertx.setTimer(20, later -> twin.succeed());
+        });
+        assertThat(await(client.put("k", "v")).timestamp()).isEqualTo("2.00000");
+        assertThat(Window.parse(sent.get(1).field("window")).from())
+                .isGreaterThanOrEqualTo(
+                        Window.parse(sent.get(0).field("window")).to());
+    }
+
+    @Test
+    void a_refused_repeat_leaves_the_outcome_unknown() {
+        script(call -> call.request.connection().close(), call -> call.refuse(FailureCode.FORBIDDEN));
+        failure(client.add("k", 1), UnknownOutcomeException.class);
+        assertThat(sent).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void far_more_calls_than_the_budget_allows_leave_a_hung_node(boolean batching) {
+        client = KvClient.http(vertx, options.batching(batching));
+        script(call -> {}, Sent::succeed);
+        assertThat(adds(100)).allMatch(add -> await(add).value() == 2);
+    }
+
+    @Test
+    void calls_outlast_an_election_that_spends_the_budget() {
+        script = call -> {
+            if (sent.size() > 53) {
+                call.succeed();
+            } else {
+                call.refuse(FailureCode.VOTERS_UNAVAILABLE);
+            }
+        };
+        assertThat(adds(40)).allMatch(add -> await(add).value() > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slow_or_overloaded_nodes_get_at_most_a_fifth_more(boolean shed) {
+        script = shed
+                ? call -> call.refuse(FailureCode.OVERLOADED)
+                : call -> vertx.setTimer(600, late -> call.succeed());
+        List<Future<AddResult>> adds = adds(150);
+        await(Future.join(adds).otherwiseEmpty());
+        assertThat(adds).allMatch(add -> add.failed() == shed);
+        assertThat(sent).hasSizeBetween(150, 180);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refused_items_of_a_batch_go_on_but_never_overtake_a_later_item_of_their_key(boolean ids) {
+        takesIds = ids;
+        script = call -> call.answerItems(
+                item -> call.node == 1 && item.getString("value").equals("large")
+                        ? FakeStore.problem(FailureCode.DISK_FULL)
+                        : call.result());
+        List<BatchOutcome> outcomes = await(client.batch(List.of(
+                BatchRequest.put("a", "large"), BatchRequest.put("b", "large"), BatchRequest.put("b", "small"))));
+        assertThat(outcomes).extracting(BatchOutcome::succeeded).containsExactly(true, ids, true);
+        assertThat(sent.stream()
+                        .flatMap(call -> call.items().stream())
+                        .filter(item -> item.getString("key").equals("b"))
+                        .map(item -> item.getString("value")))
+                .endsWith("small");
+    }
+
+    @Test
+    void each_item_of_a_lost_batch_is_repeated_with_its_own_id() {
+        script(call -> call.request.connection().close(), call -> call.answerItems(item -> call.result()));
+        assertThat(await(client.batch(List.of(BatchRequest.add("a", 1, AddOptions.DEFAULT), BatchRequest.delete("b")))))
+                .allMatch(BatchOutcome::succeeded);
+        List<List<String>> ids = sent.stream()
+                .map(call ->
+                        call.items().stream().map(item -> item.getString("id")).toList())
+                .toList();
+        assertThat(ids.get(1)).doesNotContainNull().doesNotHaveDuplicates().isEqualTo(ids.get(0));
+    }
+}
