@@ -12,8 +12,8 @@ import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
-import io.kvorum.storage.Appended;
-import io.kvorum.storage.PurgeHorizon;
+import io.kvorum.storage.engine.Appended;
+import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.version.Attributes;
@@ -237,13 +237,13 @@ public sealed interface StorageMessages {
     /** Ask for the number of the log's last group commit. */
     public record GetLastCommit() implements StorageMessages, AboutNode<Long> {}
 
-    /** See {@link io.kvorum.storage.StorageEngine#checkRoom}. */
+    /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
     public record CheckRoom(List<String> downMembers) implements StorageMessages, AboutNode<Boolean> {}
 
     /** Ask how far this node has purged. */
     public record GetPurgeHorizon() implements StorageMessages, AboutNode<PurgeHorizon> {}
 
-    /** See {@link io.kvorum.storage.StorageEngine#setAside}. */
+    /** See {@link io.kvorum.storage.engine.StorageEngine#setAside}. */
     public record SetAside(List<Record> records) implements StorageMessages, AboutNode<Void> {}
 
     /** Write a snapshot that has none of the records which were removed so far. */

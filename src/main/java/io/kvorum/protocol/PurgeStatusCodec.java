@@ -1,8 +1,8 @@
 package io.kvorum.protocol;
 
 import io.kvorum.replication.repair.PurgeStatus;
-import io.kvorum.storage.PurgeHorizon;
-import io.kvorum.storage.SealedJson;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 

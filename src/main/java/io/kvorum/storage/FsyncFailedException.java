@@ -11,7 +11,7 @@ public final class FsyncFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     /** @param what was to be on disk */
-    FsyncFailedException(String what, IOException cause) {
+    public FsyncFailedException(String what, IOException cause) {
         super("The fsync of " + what + " failed: " + cause.getMessage(), cause);
     }
 

@@ -62,7 +62,7 @@ final class ClockMutants {
                     .in("replication/repair/Redelivery.java", "return " + CONFIRMED, "return true")
                     .caughtByTest(SCHEDULES, STAYS_WRONG),
             Mutant.of("old-future-is-refused", "Replicas refuse timestamps from the future although all clocks agree.")
-                    .in("storage/RecordLimits.java", " && !clock.allMembersAgree()", "")
+                    .in("storage/engine/RecordLimits.java", " && !clock.allMembersAgree()", "")
                     .caughtByTest(SCHEDULES, "an earlier version must have left such a timestamp"),
             Mutant.of("future-promise-blocks", "A round does not exceed a future promise of a replica that it needs.")
                     .in("quorum/VoteTally.java", " && !failures.containsKey(node))", ")")

@@ -5,9 +5,9 @@ import java.util.List;
 
 /** Records on disk. */
 final class DiskMutants {
-    private static final String APPENDER = "storage/Appender.java";
+    private static final String APPENDER = "storage/engine/Appender.java";
     private static final String STORE = "storage/disk/DiskStore.java";
-    private static final String TEST = "storage.DiskEngineTest#";
+    private static final String TEST = "storage.engine.DiskEngineTest#";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
@@ -18,7 +18,7 @@ final class DiskMutants {
             Mutant.of(
                             "table-not-flushed-by-a-checkpoint",
                             "A checkpoint deletes segments without a flush of the table.")
-                    .in("storage/SnapshotRun.java", "onDisk.table().flush();", "")
+                    .in("storage/snapshot/SnapshotRun.java", "onDisk.table().flush();", "")
                     .caughtByTunedSeed(3, Promise.STARTS_AGAIN),
             Mutant.of(
                             "table-overwritten-by-the-replay",
@@ -33,7 +33,7 @@ final class DiskMutants {
                             "storage.disk.RecordCacheTest#a_prefetch_does_not_undo_a_change_that_overtook_it",
                             "a commit rarely lands during a read of its key"),
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
-                    .in("storage/TableGuard.java", "if (store.table().isBehind())", "if (false)")
+                    .in("storage/space/TableGuard.java", "if (store.table().isBehind())", "if (false)")
                     .caughtByTest(
                             TEST + "a_table_that_is_behind_refuses_a_write_before_the_log_has_it",
                             "a simulated table never stalls"),

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** How reserved keys are purged soon after their end. */
 final class ReservedPurgeMutants {
-    private static final String ENGINE = "storage/StorageEngine.java";
+    private static final String ENGINE = "storage/engine/StorageEngine.java";
     private static final String PURGE = "replication/repair/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/repair/ReservedRecords.java";
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
@@ -40,7 +40,7 @@ final class ReservedPurgeMutants {
                             "nobody must read the key"),
             Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
                     .in(
-                            "storage/Appender.java",
+                            "storage/engine/Appender.java",
                             "Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)",
                             "floor < 0")
                     .caughtByTest(

@@ -82,7 +82,7 @@ final class RetryMutants {
                             "node.WriteIdNodesTest#another_account_with_the_same_id_makes_a_write_of_its_own",
                             "the simulation has no accounts"),
             Mutant.of("window-never-closes", "A late attempt of a plain write takes a fresh timestamp.")
-                    .in("storage/Appender.java", "window.requireOpenAt(timestamp);", "")
+                    .in("storage/engine/Appender.java", "window.requireOpenAt(timestamp);", "")
                     .caughtByTest(
                             SCHEDULES + "woken_node_does_not_undo_the_delete_that_followed_a_repeated_put",
                             "an attempt must outlast its call"),

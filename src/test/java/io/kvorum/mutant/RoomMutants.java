@@ -78,7 +78,7 @@ final class RoomMutants {
                             ROLLBACK + "check_waits_for_a_silent_replica_and_outlasts_a_crash",
                             "the node must crash during the check"),
             Mutant.of("new-cluster-disowns-copy", "A directory that is younger than a copy counts as proof of a purge.")
-                    .in("storage/PurgeHorizon.java", "sinceMillis <= Math", "0 <= Math")
+                    .in("storage/metadata/PurgeHorizon.java", "sinceMillis <= Math", "0 <= Math")
                     .caughtByTest(
                             ROLLBACK + "copy_that_is_restored_into_a_new_cluster_keeps_its_values",
                             "all disks must be lost"),

@@ -68,7 +68,7 @@ final class RoundMutants {
                             "a write on one replica must be overwritten before its retry"),
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
-                            "storage/Appender.java",
+                            "storage/engine/Appender.java",
                             "append(record, held).sequence();",
                             "append(record, held).sequence() * (written == null ? 0 : 1);")
                     .caughtByTest(
@@ -102,7 +102,7 @@ final class RoundMutants {
             Mutant.of(
                             "promise-keeps-hand-over-out",
                             "A replica that receives a key refuses a record that is older than its promise.")
-                    .in("storage/Appender.java", "received || !limits", "!limits")
+                    .in("storage/engine/Appender.java", "received || !limits", "!limits")
                     .caughtByTest(
                             SCHEDULES
                                     + "#record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round",

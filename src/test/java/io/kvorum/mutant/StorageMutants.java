@@ -5,11 +5,11 @@ import java.util.List;
 
 /** What a node does with its disk. */
 final class StorageMutants {
-    private static final String WRITER = "storage/SegmentWriter.java";
-    private static final String SNAPSHOT = "storage/SnapshotWriter.java";
-    private static final String RECOVERY = "storage/Recovery.java";
-    private static final String ENGINE = "storage/StorageEngine.java";
-    private static final String WAL = "storage/Wal.java";
+    private static final String WRITER = "storage/wal/SegmentWriter.java";
+    private static final String SNAPSHOT = "storage/snapshot/SnapshotWriter.java";
+    private static final String RECOVERY = "storage/recovery/Recovery.java";
+    private static final String ENGINE = "storage/engine/StorageEngine.java";
+    private static final String WAL = "storage/wal/Wal.java";
     private static final String TABLE = "storage/table/KeyTable.java";
     private static final String SLABS = "storage/table/Slabs.java";
 
@@ -28,11 +28,12 @@ final class StorageMutants {
                     .caughtBySeed(35, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("repeated-record-acked-at-once", "A record that comes again does not wait for its own fsync.")
                     .in(
-                            "storage/Appender.java",
+                            "storage/engine/Appender.java",
                             "return waiting != null ? waiting : new Appended(",
                             "return new Appended(")
                     .caughtByTest(
-                            "storage.StorageEngineTest", "no simulated crash came in just that moment before seed 400"),
+                            "storage.engine.StorageEngineTest",
+                            "no simulated crash came in just that moment before seed 400"),
             Mutant.of("new-segment-without-directory-fsync", "The name of a new segment is not made durable.")
                     .in(
                             WRITER,
@@ -53,14 +54,14 @@ final class StorageMutants {
                     .caughtBySeed(3, Promise.STARTS_AGAIN),
             Mutant.of("segments-deleted-before-the-snapshot", "Segments go before the snapshot is whole and in place.")
                     .in(
-                            "storage/SnapshotRun.java",
+                            "storage/snapshot/SnapshotRun.java",
                             "        writer.finish();\n",
                             "        OldFiles.deleteSegmentsBefore(disk, firstSegment, notice -> {});\n        writer.finish();\n")
-                    .caughtByTest("storage.SnapshotTest", "one simulated cluster in some hundred shows it"),
+                    .caughtByTest("storage.snapshot.SnapshotTest", "one simulated cluster in some hundred shows it"),
             Mutant.of("failed-fsync-retried", "A failed fsync is tried again, and the second success is believed.")
                     .in(WRITER, "throw fsyncFailed(e);", "file.sync();")
                     .caughtByTest(
-                            "storage.FsyncMatrixTest",
+                            "storage.recovery.FsyncMatrixTest",
                             "no simulated power loss met a retried fsync of the log before seed 400"),
             Mutant.of("refused-overwrite-acknowledged", "A batch that the kernel refused half-way counts as on disk.")
                     .in(WRITER, "                refused.run();", "                landed();")
@@ -71,31 +72,31 @@ final class StorageMutants {
                     .in("runtime/UringFile.java", "RWF_DSYNC = 2", "RWF_DSYNC = 0")
                     .caughtByTest("runtime.UringOrdersTest", "a simulated node asks no kernel"),
             Mutant.of("tail-trusted-as-read", "Recovery trusts the last batch without writing it again.")
-                    .in("storage/TailRepair.java", "                writeAgain(file, last);\n", "")
+                    .in("storage/wal/TailRepair.java", "                writeAgain(file, last);\n", "")
                     .caughtBySeed(68, Promise.STARTS_AGAIN),
             Mutant.of("corruption-taken-for-a-tear", "Damage is cut off whatever proves that it was on disk.")
                     .in(
-                            "storage/SegmentScanner.java",
+                            "storage/wal/SegmentScanner.java",
                             "damage = damage.provenBy(proof);",
                             "damage = damage.provenBy(null);")
-                    .caughtByTest("storage.TornTailTest", "few simulated clusters show it"),
+                    .caughtByTest("storage.wal.TornTailTest", "few simulated clusters show it"),
             Mutant.of(
                             "space-skipped-in-the-middle",
                             "Empty lines are skipped wherever they are, as if nothing were lost.")
                     .in(
-                            "storage/SegmentScanner.java",
+                            "storage/wal/SegmentScanner.java",
                             "if (emptyFrom >= 0 && damage == null) {",
                             "if (emptyFrom == 0) {")
                     .caughtByTest(
-                            "storage.TornTailTest",
+                            "storage.wal.TornTailTest",
                             "the commit line counts the bytes too, and only the place is told wrong"),
             Mutant.of("old-space-trusted", "Recovery goes on in space of which nobody knows whether it is on disk.")
                     .in(
-                            "storage/TailRepair.java",
+                            "storage/wal/TailRepair.java",
                             "            file.truncate(last.goodEnd());\n            return;",
                             "            return;")
                     .caughtByTest(
-                            "storage.FsyncMatrixTest",
+                            "storage.recovery.FsyncMatrixTest",
                             "an fsync fails and the power is lost, with nothing written between"),
             Mutant.of("space-left-half-made", "Space that met a full disk is cut off in the cache alone.")
                     .in(
@@ -103,18 +104,20 @@ final class StorageMutants {
                             "            forceToDisk();\n            fileEnd = spaceEnd;\n",
                             "            if (spaceEnd > fileEnd) {\n                forceToDisk();\n            }\n            fileEnd = spaceEnd;\n")
                     .caughtByTest(
-                            "storage.OverwriteTest", "no simulated disk was full in just that moment before seed 400"),
+                            "storage.wal.OverwriteTest",
+                            "no simulated disk was full in just that moment before seed 400"),
             Mutant.of("full-disk-acknowledged", "The writes of a batch that met a full disk are acknowledged.")
                     .in(
                             WAL,
                             "        flush();\n        batches.forEach(batch -> settle(batch, why));",
                             "        flush();\n        batches.forEach(batch -> settle(batch, null));")
                     .caughtByTest(
-                            "storage.DiskTroubleTest",
+                            "storage.engine.DiskTroubleTest",
                             "a batch that fits stays, and no simulated one was dropped before seed 400"),
             Mutant.of("full-batch-left-in-the-log", "What was written of a batch that met a full disk stays.")
                     .in(WRITER, "            cutBack();\n", "")
-                    .caughtByTest("storage.DiskTroubleTest", "a simulated disk fills too soon to take a whole record"),
+                    .caughtByTest(
+                            "storage.engine.DiskTroubleTest", "a simulated disk fills too soon to take a whole record"),
             Mutant.of("reads-show-what-is-not-durable", "Reads show writes whose fsync is under way.")
                     .in(ENGINE, "        return store.find(key);", """
                                     Record newest = appender.newest(key);
@@ -151,14 +154,16 @@ final class StorageMutants {
                                             };
                             """)
                     .caughtByTest(
-                            "storage.StorageEngineTest", "no read and power loss met in one fsync in 2,500 seeds"),
+                            "storage.engine.StorageEngineTest",
+                            "no read and power loss met in one fsync in 2,500 seeds"),
             Mutant.of("record-forgotten-when-moved", "What moves to fill gaps is not found where it now lies.")
                     .in(
                             TABLE,
                             "if (slots[slot] != 0) {\n                slots[slot] = entry(hashed, slabs.add(record));",
                             "if (slots[slot] != 0) {\n                slabs.add(record);")
                     .caughtByTest(
-                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
+                            "storage.table.StoreMemoryTest",
+                            "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("removed-key-hides-others", "What lies behind a removed key in its table is not found any more.")
                     .in(TABLE, "if (fromFirst >= ((next - free) & last)) {", "if (fromFirst < 0) {")
                     .caughtByTest(
@@ -169,14 +174,16 @@ final class StorageMutants {
                             "while (slots[slot] != 0 && slots[slot] != entry) {",
                             "while (slots[slot] != 0 && (slots[slot] & ~LOCATION) != (entry & ~LOCATION)) {")
                     .caughtByTest(
-                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
+                            "storage.table.StoreMemoryTest",
+                            "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("record-written-over-by-a-smaller-one", "A record takes the place of any that is not smaller.")
                     .in(SLABS, "room(length) != room(", "room(length) > room(")
                     .caughtByTest(
-                            "storage.StoreMemoryTest", "only a simulated store with a small memory has gaps to fill"),
+                            "storage.table.StoreMemoryTest",
+                            "only a simulated store with a small memory has gaps to fill"),
             Mutant.of("large-record-written-over", "Nor does a large one wait for a snapshot that still reads it.")
                     .in(SLABS, "length > LARGE || ", "")
-                    .caughtByTest("storage.StoreMemoryTest", "a simulated record is never that large"),
+                    .caughtByTest("storage.table.StoreMemoryTest", "a simulated record is never that large"),
             Mutant.of("actor-kept-after-a-crash", "After a crash a node goes on counting as the same actor.")
                     .in(RECOVERY, "now = clean ? identity", "now = identity != null ? identity")
                     .in(RECOVERY, "clean ? marker.counter() : 0,", "clean ? marker.counter() : maxOwnCounter,")
@@ -184,7 +191,8 @@ final class StorageMutants {
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
                     .in(ENGINE, "            minter.renew();\n            space.full();", "            space.full();")
                     .caughtByTest(
-                            "storage.DiskTroubleTest", "a later write through the same node hides what it drops"));
+                            "storage.engine.DiskTroubleTest",
+                            "a later write through the same node hides what it drops"));
 
     private StorageMutants() {}
 }

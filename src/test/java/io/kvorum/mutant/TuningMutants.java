@@ -19,7 +19,7 @@ final class TuningMutants {
                     .caughtByTunedSeed(22, Promise.COORDINATORS_LEARN),
             Mutant.of("full-memory-takes-new-keys", "A node whose memory is full takes keys that it does not hold yet.")
                     .in(
-                            "storage/RecordLimits.java",
+                            "storage/engine/RecordLimits.java",
                             "heldOrNull != null && mayReplace(",
                             "heldOrNull == null || mayReplace(")
                     .caughtByTunedSeed(32, Promise.BOUNDED),

@@ -31,9 +31,13 @@ final class VersionMutants {
                             "        last = wall;")
                     .caughtBySeed(22, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("skew-accepted", "Timestamps from any future are accepted.")
-                    .in("storage/RecordLimits.java", "if (ahead > settings.maxSkewMillis()) {", "if (ahead < 0) {")
+                    .in(
+                            "storage/engine/RecordLimits.java",
+                            "if (ahead > settings.maxSkewMillis()) {",
+                            "if (ahead < 0) {")
                     .caughtByTest(
-                            "storage.StorageEngineTest", "simulated clocks are off by seconds, which harms nobody"),
+                            "storage.engine.StorageEngineTest",
+                            "simulated clocks are off by seconds, which harms nobody"),
             Mutant.of("record-checksum-ignored", "A record is read without a look at its checksum.")
                     .in(
                             "version/RecordCodec.java",

@@ -1,10 +1,10 @@
 package io.kvorum.released;
 
 import io.kvorum.storage.FsyncPolicy;
-import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.testing.FaultyDisk;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Scheduler;
 import io.kvorum.storage.FsyncPolicy;
-import io.kvorum.storage.StorageEngine;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Walk;
 import io.kvorum.version.ConflictPolicy;
@@ -18,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What a store was asked and what it promised, kept over crashes and restarts to hold it to its word. */
-final class Journal {
+public final class Journal {
     private final boolean acknowledgedIsDurable;
     private final MemberLists lists;
     private final SortedMap<String, List<Record>> states = new TreeMap<>();
@@ -40,12 +41,12 @@ final class Journal {
 
     private long lives;
 
-    Journal() {
+    public Journal() {
         this(FsyncPolicy.ALWAYS);
     }
 
     /** Under a looser policy an acknowledgement alone promises nothing that a power loss has to respect. */
-    Journal(FsyncPolicy policy) {
+    public Journal(FsyncPolicy policy) {
         this(policy == FsyncPolicy.ALWAYS, new MemberLists());
     }
 
@@ -55,7 +56,7 @@ final class Journal {
     }
 
     /** As it is now; the copy goes on by itself. */
-    Journal copy() {
+    public Journal copy() {
         Journal copy = new Journal(acknowledgedIsDurable, lists.copy());
         states.forEach((key, records) -> copy.states.put(key, new ArrayList<>(records)));
         copy.log.addAll(log);
@@ -70,7 +71,7 @@ final class Journal {
     }
 
     /** The member lists that go with it. */
-    MemberLists lists() {
+    public MemberLists lists() {
         return lists;
     }
 
@@ -79,7 +80,7 @@ final class Journal {
     }
 
     /** A level never falls. */
-    void checkLevel(StorageEngine engine) {
+    public void checkLevel(StorageEngine engine) {
         assertThat(engine.level()).as("the level of the directory").isGreaterThanOrEqualTo(level);
         level = engine.level();
     }
@@ -120,27 +121,27 @@ final class Journal {
     }
 
     /** Appended and never answered. */
-    List<Record> waiting() {
+    public List<Record> waiting() {
         return waiting;
     }
 
     /** Whether anybody was told that the disk is full after a record had been appended. */
-    boolean tookBack() {
+    public boolean tookBack() {
         return !takenBack.isEmpty();
     }
 
     /** Whether a dot with this actor is known. */
-    boolean knowsActor(String actor) {
+    public boolean knowsActor(String actor) {
         return dots.stream().anyMatch(dot -> dot.actor().equals(actor));
     }
 
     /** After a power loss: with all that was promised. See {@link #recovered(StorageEngine, int)}. */
-    List<Record> recoveredAfterPowerLoss(StorageEngine engine) {
+    public List<Record> recoveredAfterPowerLoss(StorageEngine engine) {
         return recovered(engine, promised);
     }
 
     /** After the process ended and the disk's cache stayed: with all that was acknowledged. */
-    List<Record> recoveredAfterKill(StorageEngine engine) {
+    public List<Record> recoveredAfterKill(StorageEngine engine) {
         return recovered(engine, heard);
     }
 
@@ -171,14 +172,14 @@ final class Journal {
     }
 
     /** The store shows exactly what was acknowledged. */
-    void checkShown(StorageEngine engine) {
+    public void checkShown(StorageEngine engine) {
         SortedMap<String, Record> acknowledged = new TreeMap<>();
         log.subList(0, heard).forEach(record -> acknowledged.put(record.key(), record));
         assertThat(held(engine)).as("what is shown").isEqualTo(acknowledged);
     }
 
     /** All that a store holds, by key. */
-    static SortedMap<String, Record> held(StorageEngine engine) {
+    public static SortedMap<String, Record> held(StorageEngine engine) {
         SortedMap<String, Record> held = new TreeMap<>();
         Walk walk = engine.walk(Selection.ALL);
         boolean hasMore = true;
@@ -192,31 +193,31 @@ final class Journal {
     }
 
     /** All that was appended is on disk now, whatever the fsync policy says of each write. */
-    void allDurable() {
+    public void allDurable() {
         heard = log.size();
         promised = log.size();
     }
 
     /** What was not promised may be gone by the next start. */
-    void powerLost() {
+    public void powerLost() {
         heard = promised;
     }
 
     /** How much of the log is there beyond what was promised. */
-    int unpromised() {
+    public int unpromised() {
         return log.size() - promised;
     }
 
-    List<Record> acknowledged() {
+    public List<Record> acknowledged() {
         return acknowledged;
     }
 
-    Set<String> keys() {
+    public Set<String> keys() {
         return states.keySet();
     }
 
     /** Every acknowledged write is there, none that was taken back, and nothing that nobody wrote. */
-    void checkAgainst(StorageEngine engine) {
+    public void checkAgainst(StorageEngine engine) {
         for (Record record : acknowledged) {
             Record held = StorageRig.held(engine, record.key());
             assertThat(held).as("acknowledged %s", record).isNotNull();
@@ -227,7 +228,7 @@ final class Journal {
         checkNothingInvented(engine);
     }
 
-    void checkNothingInvented(StorageEngine engine) {
+    public void checkNothingInvented(StorageEngine engine) {
         states.forEach((key, written) -> {
             Record held = StorageRig.held(engine, key);
             assertThat(held == null || written.contains(held))

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The member lists that were put in place one after the other, and which of them the disk had promised to keep. */
-final class MemberLists {
-    static final String FILE = "cluster.json";
+public final class MemberLists {
+    public static final String FILE = "cluster.json";
 
     private final List<Topology> written = new ArrayList<>();
     /** So many are known to have been there; the last of them, or a later one, is there now. */
@@ -25,7 +25,7 @@ final class MemberLists {
     }
 
     /** Puts the next list in place as a node does, with one member more than the last. */
-    void writeNext(StorageRig rig) {
+    public void writeNext(StorageRig rig) {
         Member joining = new Member("node" + (written.size() + 1), "localhost:" + (8081 + written.size()));
         Topology next = written.isEmpty()
                 ? Topology.initial(List.of(joining))
@@ -45,7 +45,7 @@ final class MemberLists {
      *
      * @return whether it is one that was not promised
      */
-    boolean recovered(FaultyDisk disk) {
+    public boolean recovered(FaultyDisk disk) {
         byte[] content = disk.files().get(FILE);
         if (content == null) {
             assertThat(promised).as("member lists that were promised").isZero();

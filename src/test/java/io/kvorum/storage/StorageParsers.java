@@ -1,6 +1,13 @@
 package io.kvorum.storage;
 
 import io.kvorum.port.Disk;
+import io.kvorum.storage.metadata.Damage;
+import io.kvorum.storage.metadata.SealedJson;
+import io.kvorum.storage.snapshot.SnapshotReader;
+import io.kvorum.storage.snapshot.SnapshotWriter;
+import io.kvorum.storage.wal.SegmentScanner;
+import io.kvorum.storage.wal.SkipLog;
+import io.kvorum.storage.wal.WalFormat;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import java.io.IOException;

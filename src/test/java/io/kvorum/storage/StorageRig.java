@@ -3,6 +3,9 @@ package io.kvorum.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.engine.Appended;
+import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.storage.snapshot.SnapshotResult;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.testing.FaultyDisk;
@@ -31,21 +34,21 @@ public final class StorageRig implements StorageListener {
 
     private static final MemorySettings UNLIMITED = new MemorySettings(Long.MAX_VALUE, 0, 0);
 
-    final FaultyDisk disk;
-    final StorageSettings settings;
-    final Journal journal;
-    final ManualClock clock = new ManualClock();
-    final ManualScheduler scheduler = new ManualScheduler(clock);
-    final ManualBackground background = new ManualBackground();
-    final List<String> notices = new ArrayList<>();
-    final List<Integer> batches = new ArrayList<>();
-    SimTables tables;
-    StoragePorts ports;
-    StorageEngine engine;
+    public final FaultyDisk disk;
+    public final StorageSettings settings;
+    public final Journal journal;
+    public final ManualClock clock = new ManualClock();
+    public final ManualScheduler scheduler = new ManualScheduler(clock);
+    public final ManualBackground background = new ManualBackground();
+    public final List<String> notices = new ArrayList<>();
+    public final List<Integer> batches = new ArrayList<>();
+    public SimTables tables;
+    public StoragePorts ports;
+    public StorageEngine engine;
     Throwable openFailure;
-    Throwable fatal;
+    public Throwable fatal;
     /** What becomes of the map's side of a commit, null when all goes well. */
-    Error commitFailure;
+    public Error commitFailure;
 
     private StorageRig(FaultyDisk disk, StorageSettings settings, Journal journal) {
         this.disk = disk;
@@ -58,15 +61,15 @@ public final class StorageRig implements StorageListener {
         return with(FsyncPolicy.ALWAYS, 1 << 20, 0, false);
     }
 
-    static StorageSettings salvaging() {
+    public static StorageSettings salvaging() {
         return with(FsyncPolicy.ALWAYS, 1 << 20, 0, true);
     }
 
-    static StorageSettings with(FsyncPolicy fsync, long segmentBytes, long reserve, boolean salvage) {
+    public static StorageSettings with(FsyncPolicy fsync, long segmentBytes, long reserve, boolean salvage) {
         return with(ConflictPolicy.LWW, fsync, segmentBytes, reserve, salvage);
     }
 
-    static StorageSettings with(
+    public static StorageSettings with(
             ConflictPolicy policy, FsyncPolicy fsync, long segmentBytes, long reserve, boolean salvage) {
         return settings(policy, fsync, segmentBytes, SPACE_BYTES, reserve, UNLIMITED, salvage);
     }
@@ -98,33 +101,34 @@ public final class StorageRig implements StorageListener {
     }
 
     /** With space for many batches, so that most are written over it. */
-    static StorageSettings roomy() {
+    public static StorageSettings roomy() {
         return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 2_500, 1_500, 0, UNLIMITED, false);
     }
 
     /** Whose records may take so many bytes of memory, and what waits for the disk so many beside them. */
-    static StorageSettings small(long records, long queue) {
+    public static StorageSettings small(long records, long queue) {
         return with(new MemorySettings(records, queue, 0));
     }
 
-    static StorageSettings with(MemorySettings memory) {
+    public static StorageSettings with(MemorySettings memory) {
         return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 1 << 20, SPACE_BYTES, 0, memory, false);
     }
 
     /** The files of a disk, the log as long as what was written to it. */
-    static Map<String, byte[]> withoutSpace(FaultyDisk disk) {
+    public static Map<String, byte[]> withoutSpace(FaultyDisk disk) {
         Map<String, byte[]> files = new TreeMap<>(disk.files());
         files.replaceAll((name, content) -> StorageParsers.withoutSpace(content));
         return files;
     }
 
     /** Starts a store and runs until it opened or failed to. */
-    static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal) {
+    public static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal) {
         return start(disk, settings, journal, row -> false);
     }
 
     /** The same where these rows of a table cannot be read. */
-    static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal, Predicate<byte[]> damaged) {
+    public static StorageRig start(
+            FaultyDisk disk, StorageSettings settings, Journal journal, Predicate<byte[]> damaged) {
         StorageRig rig = new StorageRig(disk, settings, journal);
         long life = journal.nextLife();
         rig.tables = new SimTables(disk, new Random(life)).withDamaged(damaged);
@@ -139,36 +143,36 @@ public final class StorageRig implements StorageListener {
         return rig;
     }
 
-    static StorageRig start(FaultyDisk disk) {
+    public static StorageRig start(FaultyDisk disk) {
         return start(disk, settings(), new Journal()).opened();
     }
 
     /** Starts a store on the same disk with the same journal. */
-    StorageRig restart(FaultyDisk next) {
+    public StorageRig restart(FaultyDisk next) {
         return start(next, settings, journal);
     }
 
     /** The same on a disk with these files, one of them with another content. */
-    StorageRig restartWith(Map<String, byte[]> files, String name, byte[] content) {
+    public StorageRig restartWith(Map<String, byte[]> files, String name, byte[] content) {
         Map<String, byte[]> changed = new TreeMap<>(files);
         changed.put(name, content);
         return restart(FaultyDisk.holding(changed));
     }
 
-    StorageRig opened() {
+    public StorageRig opened() {
         assertThat(openFailure).as("what kept the store from opening").isNull();
         assertThat(engine).isNotNull();
         return this;
     }
 
-    StorageException refused() {
+    public StorageException refused() {
         assertThat(engine).as("a store that should not have opened").isNull();
         assertThat(openFailure).isInstanceOf(StorageException.class);
         return (StorageException) openFailure;
     }
 
     /** Runs everything that is due. */
-    void settle() {
+    public void settle() {
         boolean busy = true;
         while (busy) {
             busy = background.runOne() || scheduler.runOne();
@@ -176,11 +180,11 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Writes without waiting. */
-    Appended append(String key, String value) {
+    public Appended append(String key, String value) {
         return append(key, value, null);
     }
 
-    Appended append(String key, String value, ContextToken context) {
+    public Appended append(String key, String value, ContextToken context) {
         Appended appended = engine.write(key, value == null ? null : Value.text(value), context);
         journal.minted(
                 appended.record(),
@@ -190,23 +194,23 @@ public final class StorageRig implements StorageListener {
     }
 
     /** What the engine holds of a key, null when it never heard of it. */
-    Record held(String key) {
+    public Record held(String key) {
         return held(engine, key);
     }
 
-    static Record held(StorageEngine engine, String key) {
+    public static Record held(StorageEngine engine, String key) {
         StoredRecord found = engine.find(key);
         return found == null ? null : found.record();
     }
 
     /** Writes over what is held, without waiting. */
-    Appended appendSeen(String key, String value) {
+    public Appended appendSeen(String key, String value) {
         Record held = held(key);
         return append(key, value, held == null ? null : ContextToken.of(held.versioned()));
     }
 
     /** Takes what another replica has, without waiting. */
-    Appended merge(Record incoming) {
+    public Appended merge(Record incoming) {
         Appended appended = engine.merge(incoming);
         if (appended.sequence() != 0) {
             journal.appended(appended.record());
@@ -216,7 +220,7 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Writes and waits; null when acknowledged, else why not. */
-    Throwable put(String key, String value) {
+    public Throwable put(String key, String value) {
         try {
             Appended appended = append(key, value);
             AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
@@ -229,7 +233,7 @@ public final class StorageRig implements StorageListener {
         }
     }
 
-    String value(String key) {
+    public String value(String key) {
         Record record = held(key);
         return record == null || record.versioned().values().isEmpty()
                 ? null
@@ -237,7 +241,7 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Raises the directory to the next level; yields why it was not, null when it was. */
-    Throwable raise() {
+    public Throwable raise() {
         AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
         int to = Math.min(engine.level() + 1, settings.build().highest().number());
         engine.raise(to, failure -> {
@@ -250,7 +254,7 @@ public final class StorageRig implements StorageListener {
         return outcome.get();
     }
 
-    SnapshotResult snapshot() {
+    public SnapshotResult snapshot() {
         AtomicReference<SnapshotResult> result = new AtomicReference<>();
         engine.snapshot(result::set, failure -> {});
         settle();
@@ -258,7 +262,7 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Closes, which takes less than a second; null when clean, else why not. */
-    Throwable close() {
+    public Throwable close() {
         AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
         engine.close(outcome::set);
         settle();

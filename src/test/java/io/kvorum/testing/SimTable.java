@@ -4,7 +4,7 @@ import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Table;
-import io.kvorum.storage.Durable;
+import io.kvorum.storage.metadata.Durable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import io.kvorum.port.Disk;
 import io.kvorum.port.Scheduler;
 import io.kvorum.port.TableUsage;
 import io.kvorum.port.Tables;
-import io.kvorum.storage.LogFiles;
+import io.kvorum.storage.wal.LogFiles;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;

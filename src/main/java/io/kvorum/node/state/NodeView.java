@@ -7,7 +7,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
-import io.kvorum.storage.WriteProgress;
+import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quotas;
 import java.util.function.Supplier;
 

@@ -6,7 +6,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.ring.Placement;
-import io.kvorum.storage.SealedJson;
+import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;
 import java.util.function.Function;
 

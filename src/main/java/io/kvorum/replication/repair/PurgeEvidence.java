@@ -1,6 +1,6 @@
 package io.kvorum.replication.repair;
 
-import io.kvorum.storage.PurgeHorizon;
+import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;

@@ -1,6 +1,6 @@
 package io.kvorum.replication.repair;
 
-import io.kvorum.storage.PurgeHorizon;
+import io.kvorum.storage.metadata.PurgeHorizon;
 
 /**
  * What a member tells a node in {@link Quarantine}.

@@ -8,7 +8,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
 import io.kvorum.ring.Ring;
-import io.kvorum.storage.PurgeHorizon;
+import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;

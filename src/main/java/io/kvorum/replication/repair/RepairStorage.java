@@ -1,7 +1,7 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.replication.Replicas;
-import io.kvorum.storage.PurgeHorizon;
+import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -40,12 +40,12 @@ public interface RepairStorage {
     /** The number of the log's last group commit. */
     Future<Long> lastCommit();
 
-    /** See {@link io.kvorum.storage.StorageEngine#checkRoom}. */
+    /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
     Future<Boolean> checkRoom(List<String> downMembers);
 
     /** How far this node has purged. */
     Future<PurgeHorizon> purgeHorizon();
 
-    /** See {@link io.kvorum.storage.StorageEngine#setAside}. */
+    /** See {@link io.kvorum.storage.engine.StorageEngine#setAside}. */
     Future<Void> setAside(List<Record> records);
 }

@@ -2,7 +2,7 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.port.Clock;
 import io.kvorum.replication.Retention;
-import io.kvorum.storage.StorageEngine;
+import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Level;

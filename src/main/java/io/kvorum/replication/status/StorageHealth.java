@@ -1,7 +1,7 @@
 package io.kvorum.replication.status;
 
 import io.kvorum.cluster.Sickness;
-import io.kvorum.storage.WriteProgress;
+import io.kvorum.storage.engine.WriteProgress;
 
 /**
  * Judges a store by samples of its progress. Time is counted in samples, so a pause of the process or a busy processor is not blamed

@@ -3,7 +3,7 @@ package io.kvorum.replication.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Sickness;
-import io.kvorum.storage.WriteProgress;
+import io.kvorum.storage.engine.WriteProgress;
 import org.junit.jupiter.api.Test;
 
 class StorageHealthTest {

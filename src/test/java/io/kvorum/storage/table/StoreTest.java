@@ -3,8 +3,8 @@ package io.kvorum.storage.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.storage.SnapshotWriter;
 import io.kvorum.storage.StorageRig;
+import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;

@@ -15,7 +15,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
-import io.kvorum.storage.SealedJson;
+import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,46 @@
+package io.kvorum.storage.metadata;
+
+import io.kvorum.port.Tables;
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.StorageException.Kind;
+
+/**
+ * The first place of a file that does not read as it should.
+ *
+ * @param file its name
+ * @param offset bytes from the start of the file
+ * @param reason what is wrong there
+ * @param proof why this was safely on disk once, which makes it corruption; null when it may be a torn tail
+ */
+public record Damage(String file, long offset, String reason, String proof) {
+    public Damage provenBy(String evidence) {
+        return proof != null ? this : new Damage(file, offset, reason, evidence);
+    }
+
+    public boolean isCorruption() {
+        return proof != null;
+    }
+
+    /** The refusal to start, with the ways out. */
+    public StorageException refusal() {
+        return new StorageException(
+                Kind.CORRUPT,
+                file + " is damaged at byte " + offset + ": " + reason + ". An interrupted write cannot explain this: "
+                        + proof + ". " + WAYS_OUT);
+    }
+
+    /** What an operator is told of a damaged table, with the ways out. */
+    public static String ofTable(long number, String reason) {
+        return Tables.name(number) + " is damaged: " + reason + ". " + WAYS_OUT;
+    }
+
+    public static final String WAYS_OUT =
+            "To recover: if the other replicas are healthy, move the data directory away and let the node"
+                    + " rebuild from them; or start once with --salvage, which sets the damaged file aside and keeps every readable record; or"
+                    + " restore the data directory from a backup";
+
+    @Override
+    public String toString() {
+        return file + " at byte " + offset + ": " + reason;
+    }
+}

@@ -1,0 +1,116 @@
+package io.kvorum.storage.metadata;
+
+import io.kvorum.port.Disk;
+import io.kvorum.port.Entropy;
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.version.Build;
+import io.kvorum.version.Level;
+import io.kvorum.version.MalformedRecordException;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Whose directory this is: {@code identity.json}.
+ *
+ * @param actor the actor of the node's present life, see {@code Minter}
+ * @param level whose forms the files may have; on disk the format
+ * @param raisedBy the version that raised the directory to its level, null at the first
+ */
+public record Identity(String node, String cluster, String actor, int level, String raisedBy) {
+    public static final String FILE = "identity.json";
+
+    private static final String FORMAT = "format";
+    private static final String RAISED_BY = "raisedBy";
+
+    /** Of a directory that is new, or of which only the level is known. */
+    public static Identity of(StorageSettings settings, String actor, int level) {
+        Identity first = new Identity(settings.nodeId(), settings.clusterName(), actor, Level.RELEASED.number(), null);
+        return level == first.level ? first : first.raised(level, settings.build());
+    }
+
+    /** An actor that no node has been: the node's id, {@code @}, sixteen random hex digits. */
+    public static String freshActor(String nodeId, Entropy entropy) {
+        String digits = Long.toHexString(entropy.nextLong());
+        return nodeId + "@" + "0".repeat(16 - digits.length()) + digits;
+    }
+
+    public Identity withActor(String other) {
+        return new Identity(node, cluster, other, level, raisedBy);
+    }
+
+    public Identity raised(int to, Build by) {
+        return new Identity(node, cluster, actor, to, by.version());
+    }
+
+    public byte[] line() {
+        SealedJson json = new SealedJson()
+                .put("node", node)
+                .put("cluster", cluster)
+                .put("actor", actor)
+                .put(FORMAT, level);
+        return (raisedBy == null ? json : json.put(RAISED_BY, raisedBy)).seal();
+    }
+
+    public void write(Disk disk) throws IOException {
+        Durable.replace(disk, FILE, line());
+    }
+
+    /**
+     * Reads the file.
+     *
+     * @return null when there is none
+     * @throws MalformedRecordException when it is damaged
+     * @throws StorageException when it is of another node or cluster, or of a level that this build does not know
+     */
+    public static Identity read(Disk disk, StorageSettings settings) throws IOException, MalformedRecordException {
+        if (!disk.exists(FILE)) {
+            return null;
+        }
+        SealedJson json = SealedJson.parse(content(disk, FILE));
+        String raisedBy = json.has(RAISED_BY) ? json.text(RAISED_BY) : null;
+        requireKnown(FILE, json.number(FORMAT), raisedBy, settings);
+        checkOwner(FILE, json.number(FORMAT), json.text("node"), json.text("cluster"), settings);
+        return new Identity(
+                json.text("node"), json.text("cluster"), json.text("actor"), (int) json.number(FORMAT), raisedBy);
+    }
+
+    private static void requireKnown(String file, long format, String writerOrNull, StorageSettings settings) {
+        int highest = settings.build().highest().number();
+        if (format < 1 || format > highest) {
+            throw new StorageException(
+                    Kind.UNKNOWN_FORMAT,
+                    file + " has format " + format + ", this version reads "
+                            + (highest == 1 ? "format 1" : "formats 1 to " + highest) + ": start "
+                            + (writerOrNull == null
+                                    ? "the version that wrote it"
+                                    : "version " + writerOrNull + ", which wrote it, or a newer one"));
+        }
+    }
+
+    /** Refuses a file that another node or cluster wrote, or a version that knew more. */
+    public static void checkOwner(String file, long format, String node, String cluster, StorageSettings settings) {
+        requireKnown(file, format, null, settings);
+        if (!node.equals(settings.nodeId())) {
+            throw new StorageException(
+                    Kind.WRONG_NODE,
+                    file + " says that this directory belongs to node \"" + node + "\", not \"" + settings.nodeId()
+                            + "\": start the node with that id, or use another data directory");
+        }
+        if (!cluster.equals(settings.clusterName())) {
+            throw new StorageException(
+                    Kind.WRONG_CLUSTER,
+                    file + " says that this directory belongs to cluster \"" + cluster + "\", not \""
+                            + settings.clusterName()
+                            + "\": set cluster.name accordingly or use another data directory");
+        }
+    }
+
+    /** The content of a small file; a larger one is cut, and its checksum will tell. */
+    static byte[] content(Disk disk, String name) throws IOException {
+        try (InputStream in = disk.read(name)) {
+            return in.readNBytes(64 * 1024);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.kvorum.storage.recovery;
+
+import io.kvorum.port.Background;
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.storage.StorageListener;
+import io.kvorum.storage.disk.DiskStore;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** Drives a recovery: its steps on the background, its progress on the owner's loop. */
+public final class Opening {
+    private static final String MEMORY_REMEDY =
+            "give the node more memory (a higher container limit, or a larger -Xmx) and restart it. No data is lost";
+
+    private final Background background;
+    private final Recovery recovery;
+    private final StorageListener listener;
+    private final Consumer<Throwable> failed;
+    private boolean hasWarned;
+
+    public Opening(Background background, Recovery recovery, StorageListener listener, Consumer<Throwable> failed) {
+        this.background = background;
+        this.recovery = recovery;
+        this.listener = listener;
+        this.failed = failed;
+    }
+
+    public void run(Consumer<Recovery.Recovered> recovered) {
+        background.run(
+                this::step,
+                progress -> {
+                    listener.recoveryProgress(
+                            progress.file(), progress.bytesRead(), progress.bytesTotal(), progress.keys());
+                    if (progress.done()) {
+                        recovery.result().notices().forEach(listener::notice);
+                        if (recovery.result().store() instanceof DiskStore onDisk) {
+                            listener.tableOpened(onDisk::bytes);
+                        }
+                        recovered.accept(recovery.result());
+                    } else {
+                        warnOfMemory(progress);
+                        run(recovered);
+                    }
+                },
+                failed);
+    }
+
+    /** With -XX:+ExitOnOutOfMemoryError the JVM ends before anybody could name the remedy, so it is named in advance. */
+    private void warnOfMemory(Recovery.Progress progress) {
+        if (progress.exceedsMemory() && !hasWarned) {
+            hasWarned = true;
+            listener.notice(
+                    "The records reached their memory limit after loading " + (progress.bytesRead() >> 20) + " of "
+                            + (progress.bytesTotal() >> 20) + " MiB of files. If startup runs out of memory, "
+                            + MEMORY_REMEDY);
+        }
+    }
+
+    private Recovery.Progress step() {
+        try {
+            return recovery.step();
+        } catch (IOException e) {
+            abandon(e);
+            throw new StorageException(
+                    Kind.IO,
+                    "The data directory could not be read or prepared (" + e.getMessage()
+                            + "): check the disk, its free space and the file permissions, then start again",
+                    e);
+        } catch (OutOfMemoryError e) {
+            abandon(e);
+            throw new StorageException(
+                    Kind.OUT_OF_MEMORY, "The records in the data directory do not fit in memory: " + MEMORY_REMEDY, e);
+        } catch (RuntimeException e) {
+            abandon(e);
+            throw e;
+        }
+    }
+
+    private void abandon(Throwable cause) {
+        try {
+            recovery.abandon();
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+    }
+}

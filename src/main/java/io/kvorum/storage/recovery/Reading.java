@@ -1,0 +1,31 @@
+package io.kvorum.storage.recovery;
+
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.StorageException.Kind;
+import java.io.IOException;
+
+/** Reads a data file piece by piece. */
+interface Reading {
+    /** Reads about so many bytes; true when the file is at its end. */
+    boolean step(long budgetBytes) throws IOException;
+
+    /**
+     * Reads the next piece.
+     *
+     * @throws StorageException IO when the disk does not give it back
+     */
+    static boolean on(String file, Reading reading, long budgetBytes) {
+        try {
+            return reading.step(budgetBytes);
+        } catch (IOException e) {
+            // Salvage cannot help: whoever skips sectors that give no answer has to ask the disk for each of them.
+            throw new StorageException(
+                    Kind.IO,
+                    "The disk cannot read all of " + file + " (" + e.getMessage()
+                            + "). To recover: if the other replicas are healthy, move the"
+                            + " data directory away and let the node rebuild from them; or copy the directory to a healthy disk with a"
+                            + " tool that skips unreadable sectors, such as ddrescue, and start once on the copy with --salvage",
+                    e);
+        }
+    }
+}

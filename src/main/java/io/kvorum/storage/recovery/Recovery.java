@@ -1,0 +1,549 @@
+package io.kvorum.storage.recovery;
+
+import io.kvorum.port.Clock;
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Disk;
+import io.kvorum.port.DiskFullException;
+import io.kvorum.port.Entropy;
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.storage.StorageListener;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.metadata.CleanMarker;
+import io.kvorum.storage.metadata.Damage;
+import io.kvorum.storage.metadata.Durable;
+import io.kvorum.storage.metadata.Identity;
+import io.kvorum.storage.metadata.LossMark;
+import io.kvorum.storage.metadata.PromiseFloor;
+import io.kvorum.storage.metadata.PurgeFiles;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.storage.snapshot.OldFiles;
+import io.kvorum.storage.snapshot.SnapshotContent;
+import io.kvorum.storage.snapshot.SnapshotReader;
+import io.kvorum.storage.snapshot.SnapshotWriter;
+import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Store;
+import io.kvorum.storage.wal.RecordLine;
+import io.kvorum.storage.wal.SegmentScanner;
+import io.kvorum.storage.wal.SegmentWriter;
+import io.kvorum.storage.wal.SkipLog;
+import io.kvorum.storage.wal.TailRepair;
+import io.kvorum.storage.wal.WalFormat;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.PlainLine;
+import io.kvorum.version.Record;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads a data directory back: the snapshot, then the segments after it, then decides what the damage at the end means and
+ * who this node is now. Background only, one {@link #step} after the other, in memory that does not depend on the files'
+ * length.
+ *
+ * <p>Crash-safe at every step and repeatable: until {@link #result} it only deletes what means nothing, repairs the tail
+ * with the bytes that are there, and replaces small files whole.
+ */
+public final class Recovery {
+    private static final long STEP_BYTES = 4 << 20;
+
+    private final StoragePorts ports;
+    private final Disk disk;
+    private final Clock clock;
+    private final Entropy entropy;
+    private final StorageSettings settings;
+    private final SkipLog skips;
+    private final long freshSeed;
+    private final List<String> notices = new ArrayList<>();
+    private final Set<String> damagedFiles = new LinkedHashSet<>();
+    /** What this step has read from the log for a store on disk. */
+    private final List<Record> unmerged = new ArrayList<>();
+
+    private boolean prepared;
+    private StartingStore starting;
+
+    private Identity identity;
+    /** Its actor as lines have it; no line has an empty one. */
+    private byte[] ownActor = {};
+
+    /** The highest level that a file says. */
+    private int highestSeen = 1;
+
+    private CleanMarker marker;
+    private List<Long> segments = List.of();
+    private long bytesTotal;
+    private long bytesDone;
+    private long logBytes;
+    private SnapshotReader snapshot;
+    private SegmentScanner scanner;
+    private SegmentScanner lastScanned;
+    private int nextSegment;
+    private long firstSegment;
+    private long snapshotCommit;
+    private long lastCommit;
+    private boolean commitKnown = true;
+    private long maxOwnCounter;
+    private HybridTimestamp maxTimestamp = HybridTimestamp.ZERO;
+    private Recovered result;
+
+    /**
+     * A store that is ready to serve.
+     *
+     * @param identity whose the directory is, and who mints from now on
+     * @param counter the highest counter that the actor used
+     * @param snapshotCommit the last commit that the snapshot contains, 0 without one
+     * @param logBytes length of the log behind the snapshot
+     * @param maxTimestamp the highest timestamp held
+     * @param promiseFloorMillis see {@link PromiseFloor}
+     * @param lostRecords whether damage took records that were there once, now or at a start after which nobody noted it
+     * @param notices what an operator should know
+     */
+    public record Recovered(
+            Store store,
+            SegmentWriter writer,
+            Identity identity,
+            long counter,
+            long snapshotCommit,
+            long logBytes,
+            HybridTimestamp maxTimestamp,
+            long promiseFloorMillis,
+            PurgeHorizon purged,
+            long usableBytes,
+            boolean lostRecords,
+            List<String> notices) {}
+
+    /** How far it is, see {@link StorageListener#recoveryProgress}. */
+    record Progress(boolean done, String file, long bytesRead, long bytesTotal, int keys, boolean exceedsMemory) {}
+
+    public Recovery(StoragePorts ports, StorageSettings settings) {
+        this.ports = ports;
+        this.disk = ports.disk();
+        this.clock = ports.clock();
+        this.entropy = ports.entropy();
+        this.settings = settings;
+        this.freshSeed = entropy.nextLong() >>> 1;
+        this.skips = new SkipLog(settings.salvage());
+    }
+
+    /**
+     * Does the next bounded piece of work.
+     *
+     * @throws StorageException when the directory cannot be used
+     */
+    Progress step() throws IOException {
+        try {
+            return progress(advance());
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof DamagedTableException damage) {
+                throw new StorageException(Kind.CORRUPT, Damage.ofTable(starting.number(), damage.getMessage()), e);
+            }
+            throw e.getCause();
+        }
+    }
+
+    /** Returns the name of the file that it has read. */
+    private String advance() throws IOException {
+        String file = Identity.FILE;
+        if (!prepared) {
+            prepare();
+            prepared = true;
+        } else if (snapshot != null) {
+            file = SnapshotWriter.FILE;
+            if (Reading.on(file, snapshot::step, STEP_BYTES)) {
+                endSnapshot();
+            }
+        } else if (starting.isReading()) {
+            file = starting.step();
+        } else if (scanner != null) {
+            file = scanner.name();
+            boolean ended = Reading.on(file, scanner::step, STEP_BYTES);
+            if (starting.store() instanceof DiskStore onDisk) {
+                onDisk.mergeAll(unmerged, settings.policy());
+                unmerged.clear();
+            }
+            if (ended) {
+                endSegment();
+            }
+        } else if (nextSegment < segments.size()) {
+            openSegment();
+            file = scanner.name();
+        } else {
+            finish();
+        }
+        if (result == null) {
+            starting.requireDisk();
+        }
+        return file;
+    }
+
+    private Progress progress(String file) {
+        Store store = starting.store();
+        long open = snapshot != null ? snapshot.position() : scanner != null ? scanner.position() : 0;
+        boolean exceedsMemory = store != null
+                && store.recordMemory().claimedMemory() > settings.memory().recordBytes();
+        return new Progress(
+                result != null,
+                file + starting.purpose(),
+                bytesDone + open + starting.copiedBytes(),
+                bytesTotal + starting.bytesToCopy(),
+                store == null ? 0 : store.size(),
+                exceedsMemory);
+    }
+
+    /** The outcome, once a step said that it was the last. */
+    Recovered result() {
+        return result;
+    }
+
+    /** Closes what a failed step left open, and frees the records. */
+    void abandon() throws IOException {
+        StartingStore withTable = starting != null && starting.number() != 0 ? starting : null;
+        starting = null;
+        if (snapshot != null) {
+            snapshot.close();
+        }
+        if (scanner != null) {
+            scanner.close();
+        }
+        if (withTable != null) {
+            withTable.abandon();
+        }
+    }
+
+    private void prepare() throws IOException {
+        // What the last process renamed or created may still be in the cache only, and deletions follow below.
+        Durable.syncDirectory(disk);
+        List<Long> found = new ArrayList<>();
+        for (String name : disk.list()) {
+            if (name.endsWith(Durable.TEMPORARY)) {
+                disk.delete(name);
+            } else if (WalFormat.segmentNumber(name) > 0) {
+                found.add(WalFormat.segmentNumber(name));
+                bytesTotal += disk.size(name);
+            }
+        }
+        found.sort(null);
+        segments = found;
+        boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
+        readIdentity(hasSnapshot || !found.isEmpty());
+        readMarker();
+        starting = new StartingStore(ports, settings, skips, identity == null ? "" : identity.actor(), this::replay);
+        if (hasSnapshot) {
+            bytesTotal += disk.size(SnapshotWriter.FILE);
+            snapshot = new SnapshotReader(disk, SnapshotWriter.FILE, settings, this::replay, skips);
+        } else {
+            beginSegments(1);
+            // A table is made only after the first segment, which goes only after a snapshot.
+            if (starting.hasTables() && !segments.contains(1L)) {
+                missing(1, 1);
+                starting.fromAllTables();
+            }
+        }
+    }
+
+    private void readIdentity(boolean hasData) throws IOException {
+        String problem = "the file is missing although the directory contains data";
+        try {
+            identity = Identity.read(disk, settings);
+            if (identity != null) {
+                ownActor = identity.actor().getBytes(StandardCharsets.UTF_8);
+            }
+            if (identity != null || !hasData) {
+                return;
+            }
+        } catch (MalformedRecordException e) {
+            problem = e.getMessage();
+        }
+        Damage damage = new Damage(Identity.FILE, 0, problem, "the file is always replaced atomically");
+        skips.goPast(damage);
+        skips.place(damage.toString());
+        if (disk.exists(Identity.FILE)) {
+            damagedFiles.add(Identity.FILE);
+        }
+    }
+
+    private void readMarker() throws IOException {
+        try {
+            marker = CleanMarker.read(disk);
+        } catch (MalformedRecordException e) {
+            notices.add(CleanMarker.FILE + " is damaged (" + e.getMessage()
+                    + "); treating the last shutdown as unclean, and writing under a new actor id");
+        }
+    }
+
+    /** Made with the first record, or in the end: its seed is in the snapshot. */
+    private Store store() {
+        if (starting.store() == null) {
+            long seed = snapshot != null && snapshot.seed() >= 0 ? snapshot.seed() : freshSeed;
+            try {
+                starting.create(
+                        seed,
+                        snapshot == null ? 0 : disk.size(SnapshotWriter.FILE),
+                        snapshot == null || segments.contains(snapshot.firstSegment()));
+                if (identity != null && starting.store() instanceof DiskStore onDisk) {
+                    onDisk.useLevel(identity.level());
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return starting.store();
+    }
+
+    private void replay(RecordLine line) {
+        PlainLine plain = line.plainOrNull();
+        if (plain == null || !(store() instanceof MemoryStore memory && memory.putIfAbsent(plain))) {
+            replay(line.record());
+            return;
+        }
+        if (plain.timestamp() > maxTimestamp.packed()) {
+            maxTimestamp = new HybridTimestamp(plain.timestamp());
+        }
+        maxOwnCounter = Math.max(maxOwnCounter, plain.counterOf(ownActor));
+    }
+
+    private void replay(Record record) {
+        if (scanner != null && store() instanceof DiskStore) {
+            unmerged.add(record);
+        } else {
+            store().merge(record, settings.policy());
+        }
+        maxTimestamp = maxTimestamp.max(record.versioned().maxTimestamp());
+        if (identity != null) {
+            maxOwnCounter = Math.max(maxOwnCounter, record.versioned().context().get(identity.actor()));
+        }
+    }
+
+    private void endSnapshot() throws IOException {
+        SnapshotReader read = snapshot;
+        read.close();
+        snapshot = null;
+        bytesDone += read.position();
+        highestSeen = Math.max(highestSeen, read.level());
+        if (read.damage() != null) {
+            skips.goPast(read.damage());
+            damagedFiles.add(SnapshotWriter.FILE);
+        }
+        snapshotCommit = read.commit();
+        lastCommit = snapshotCommit;
+        // With an unreadable header the segments that are there say where the log goes on.
+        commitKnown = read.firstSegment() != 0;
+        beginSegments(commitKnown ? read.firstSegment() : segments.isEmpty() ? 0 : segments.get(0));
+        if (segments.isEmpty()) {
+            missing(firstSegment, firstSegment);
+        }
+        if (read.table() != 0) {
+            starting.fromCheckpoint(read.table(), read.firstSegment());
+        } else if (!segments.contains(read.firstSegment())) {
+            starting.fromAllTables();
+        }
+    }
+
+    private void beginSegments(long first) throws IOException {
+        firstSegment = first;
+        for (long segment : segments) {
+            if (segment < first) {
+                // Left by a crash after the snapshot, and not read.
+                bytesTotal -= disk.size(WalFormat.segmentName(segment));
+            }
+        }
+        segments = segments.stream().filter(segment -> segment >= first).toList();
+        long expected = first;
+        for (long segment : segments) {
+            if (segment != expected) {
+                missing(expected, segment - 1);
+            }
+            expected = segment + 1;
+        }
+    }
+
+    private void missing(long from, long to) {
+        String name = WalFormat.segmentName(from) + (to > from ? " to " + WalFormat.segmentName(to) : "");
+        if (!skips.isSalvaging()) {
+            throw new StorageException(
+                    Kind.CORRUPT,
+                    name + " is missing, although the other files show that it was written. " + Damage.WAYS_OUT);
+        }
+        skips.place(name + " is missing");
+        commitKnown = false;
+    }
+
+    private void openSegment() throws IOException {
+        long segment = segments.get(nextSegment++);
+        scanner = new SegmentScanner(disk, segment, commitKnown ? lastCommit + 1 : 0, settings, this::replay, skips);
+    }
+
+    private void endSegment() throws IOException {
+        SegmentScanner read = scanner;
+        read.close();
+        scanner = null;
+        bytesDone += read.position();
+        logBytes += read.position();
+        highestSeen = Math.max(highestSeen, read.level());
+        if (nextSegment < segments.size()) {
+            read.prove("a later segment exists, and it is created only after the fsync of this one");
+        } else if (read.segment() == firstSegment && firstSegment > 1 && !read.headerRead()) {
+            read.prove("the snapshot is installed only after the fsync of this segment's header");
+        }
+        checkFollows(read);
+        Damage damage = read.damage();
+        if (damage != null && skips.isSalvaging()) {
+            damagedFiles.add(read.name());
+            commitKnown = false;
+        } else if (damage != null && damage.isCorruption()) {
+            throw damage.refusal();
+        }
+        lastCommit = Math.max(lastCommit, read.lastCommit());
+        lastScanned = read;
+    }
+
+    /** Commits are numbered without a gap: when some are missing, the file before lost its end. */
+    private void checkFollows(SegmentScanner read) {
+        if (!commitKnown || !read.headerRead() || read.firstCommit() == lastCommit + 1) {
+            return;
+        }
+        String before = lastScanned != null ? lastScanned.name() : firstSegment > 1 ? SnapshotWriter.FILE : read.name();
+        Damage damage = new Damage(
+                before,
+                lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
+                "it ends with commit " + lastCommit,
+                read.name() + " begins with commit " + read.firstCommit());
+        skips.goPast(damage);
+        skips.place(damage + ", and " + damage.proof());
+        damagedFiles.add(before);
+    }
+
+    /** A mark of a clean shutdown is written when the whole log is on disk: it proves the log's end as batches prove it. */
+    private void checkAgainstMarker() {
+        if (marker == null || marker.lastCommit() <= lastCommit) {
+            return;
+        }
+        String proof = CleanMarker.FILE + " says that commit " + marker.lastCommit() + " was on disk at shutdown";
+        Damage damage = lastScanned == null
+                ? new Damage(WalFormat.segmentName(firstSegment), 0, "it is missing", proof)
+                : lastScanned.damage() != null
+                        ? lastScanned.damage().provenBy(proof)
+                        : new Damage(
+                                lastScanned.name(), lastScanned.position(), "it ends with commit " + lastCommit, proof);
+        skips.goPast(damage);
+        skips.place(damage + ", so the missing commits are " + (lastCommit + 1) + " to " + marker.lastCommit());
+        if (lastScanned != null) {
+            damagedFiles.add(lastScanned.name());
+        }
+        // Its numbers are used up: a crash from here on must not find fewer commits than the mark says.
+        lastCommit = marker.lastCommit();
+    }
+
+    private void finish() throws IOException {
+        checkAgainstMarker();
+        starting.prepareCommit();
+        if (starting.store() instanceof DiskStore onDisk) {
+            maxTimestamp = maxTimestamp.max(onDisk.maxTimestamp());
+            maxOwnCounter = Math.max(maxOwnCounter, onDisk.actorCounter());
+        }
+        boolean salvaged = !skips.isEmpty() || !damagedFiles.isEmpty();
+        boolean torn = lastScanned != null && lastScanned.damage() != null;
+        boolean clean = !torn
+                && !skips.isSalvaging()
+                && marker != null
+                && identity != null
+                && marker.actor().equals(identity.actor())
+                && marker.lastCommit() == lastCommit
+                && marker.counter() >= maxOwnCounter;
+        Identity now = clean ? identity : renewed();
+        Salvage salvage = salvaged ? new Salvage(disk, clock, settings, now.level(), damagedFiles) : null;
+        if (salvaged) {
+            salvage.keepCopies();
+            // Before any damaged file is replaced: should this start fail, the directory looks sound to the next one.
+            LossMark.write(disk, clock.wallMillis());
+        }
+        if (!clean) {
+            writeIdentity(now, salvaged);
+        }
+        SegmentWriter writer = salvaged
+                ? salvage.rewrite(store(), lastSegment(), lastCommit, notices::add)
+                : repairTail(now.level(), clean);
+        boolean rewritten = salvaged || commitEngine(writer);
+        starting.dropOtherTables();
+        starting.setAside().forEach(name -> notices.add("The damaged table was set aside as " + name));
+        CleanMarker.consume(disk);
+        if (skips.isSalvaging()) {
+            notices.add(salvaged ? skips.summary() + salvage.summary() : "Nothing had to be salvaged");
+        }
+        result = new Recovered(
+                store(),
+                writer,
+                now,
+                clean ? marker.counter() : 0,
+                rewritten ? writer.lastCommit() : snapshotCommit,
+                rewritten ? 0 : logBytes,
+                maxTimestamp,
+                PromiseFloor.recover(disk, clock, notices::add),
+                PurgeFiles.recover(disk, newSinceMillis(), notices::add),
+                SegmentWriter.usableBytes(disk),
+                LossMark.exists(disk),
+                notices);
+    }
+
+    /** See {@link PurgeHorizon#sinceMillis}. The first write may come from a clock that is behind. */
+    private long newSinceMillis() {
+        return lastCommit == 0 ? Math.max(0, clock.wallMillis() - settings.maxSkewMillis()) : 0;
+    }
+
+    /** Writes the first snapshot of an engine that is new to the directory; says whether there was need. */
+    private boolean commitEngine(SegmentWriter writer) throws IOException {
+        try {
+            Store store = store();
+            if (!starting.needsSnapshot()) {
+                return false;
+            }
+            long segment = writer.rotate();
+            new SnapshotContent(store).writeAtOnce(disk, settings, writer.level(), segment, writer.lastCommit());
+            OldFiles.deleteSegmentsBefore(disk, segment, notices::add);
+            if (store.size() > 0) {
+                notices.add("storage.engine has changed: the " + store.size() + " records are now kept "
+                        + (store instanceof DiskStore ? "on disk" : "in memory"));
+            }
+            return true;
+        } catch (IOException | UncheckedIOException | StorageException e) {
+            writer.close();
+            throw e;
+        }
+    }
+
+    /** The actor in the file counts only with the mark of a clean shutdown, which writes both. So a table is served on a full disk too. */
+    private void writeIdentity(Identity now, boolean salvaged) throws IOException {
+        try {
+            now.write(disk);
+        } catch (DiskFullException e) {
+            if (identity == null || salvaged || starting.number() == 0) {
+                throw e;
+            }
+        }
+    }
+
+    private Identity renewed() {
+        String actor = Identity.freshActor(settings.nodeId(), entropy);
+        return identity != null ? identity.withActor(actor) : Identity.of(settings, actor, highestSeen);
+    }
+
+    private SegmentWriter repairTail(int level, boolean clean) throws IOException {
+        TailRepair repair = new TailRepair(disk, clock, settings, level);
+        SegmentWriter writer =
+                lastScanned == null ? repair.create(1, lastCommit) : repair.repair(lastScanned, lastCommit, clean);
+        notices.addAll(repair.notices());
+        OldFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
+        return writer;
+    }
+
+    private long lastSegment() {
+        return segments.isEmpty() ? firstSegment : segments.get(segments.size() - 1);
+    }
+}

@@ -1,0 +1,87 @@
+package io.kvorum.storage.recovery;
+
+import io.kvorum.port.Clock;
+import io.kvorum.port.Disk;
+import io.kvorum.port.Disk.DiskFile;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.metadata.Durable;
+import io.kvorum.storage.snapshot.OldFiles;
+import io.kvorum.storage.snapshot.SnapshotContent;
+import io.kvorum.storage.table.Store;
+import io.kvorum.storage.wal.SegmentWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Makes a sound directory out of what recovery could read of a damaged one. Background only.
+ *
+ * <p>Nothing damaged is lost: it is copied to {@code <name>.damaged-<milliseconds>} before anything is replaced. Until the
+ * new snapshot is in place every old file keeps its name, so that a crash on the way leaves a directory that can be
+ * salvaged again.
+ */
+final class Salvage {
+    private static final int CHUNK = 256 * 1024;
+
+    private final Disk disk;
+    private final Clock clock;
+    private final StorageSettings settings;
+    private final int level;
+    private final Collection<String> damagedFiles;
+    private final List<String> setAside = new ArrayList<>();
+    private final String ending;
+
+    /** @param level of the directory */
+    Salvage(Disk disk, Clock clock, StorageSettings settings, int level, Collection<String> damagedFiles) {
+        this.disk = disk;
+        this.clock = clock;
+        this.settings = settings;
+        this.level = level;
+        this.damagedFiles = damagedFiles;
+        this.ending = ".damaged-" + clock.wallMillis();
+    }
+
+    /** Copies the damaged files: all of them are going to be replaced, or deleted as segments before the snapshot. */
+    void keepCopies() throws IOException {
+        for (String name : damagedFiles) {
+            copy(name);
+        }
+    }
+
+    private void copy(String name) throws IOException {
+        String target = name + ending;
+        try (InputStream in = disk.read(name);
+                DiskFile out = disk.open(target)) {
+            long at = 0;
+            for (byte[] chunk = in.readNBytes(CHUNK); chunk.length > 0; chunk = in.readNBytes(CHUNK)) {
+                out.write(at, ByteBuffer.wrap(chunk));
+                at += chunk.length;
+            }
+            Durable.sync(out, target);
+        }
+        Durable.syncDirectory(disk);
+        setAside.add(target);
+    }
+
+    /**
+     * Writes everything that was read as a new snapshot and begins a new segment after it.
+     *
+     * @param notices told of old segments that cannot be deleted
+     */
+    SegmentWriter rewrite(Store store, long lastSegment, long lastCommit, Consumer<String> notices) throws IOException {
+        long segment = lastSegment + 1;
+        SegmentWriter log = SegmentWriter.create(disk, clock, settings, level, segment, lastCommit);
+        new SnapshotContent(store).writeAtOnce(disk, settings, level, segment, lastCommit);
+        OldFiles.deleteSegmentsBefore(disk, segment, notices);
+        return log;
+    }
+
+    /** Where the damaged files are now. */
+    String summary() {
+        return setAside.isEmpty() ? "" : ". The damaged files were set aside as " + String.join(", ", setAside);
+    }
+}

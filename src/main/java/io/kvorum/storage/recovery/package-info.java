@@ -1,0 +1,2 @@
+/** Rebuilds a store from its snapshot and log at startup, and salvages a damaged directory. Begin at {@code Recovery}. */
+package io.kvorum.storage.recovery;

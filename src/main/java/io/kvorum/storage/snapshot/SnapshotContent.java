@@ -1,0 +1,83 @@
+package io.kvorum.storage.snapshot;
+
+import io.kvorum.port.Disk;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Packed;
+import io.kvorum.storage.table.Store;
+import io.kvorum.version.PlainLineBuffer;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+
+/** What a snapshot holds of a store: all records of one in memory, and none of one on disk. Used by one thread at a time. */
+public final class SnapshotContent {
+    private final Store store;
+    private final PlainLineBuffer lines = new PlainLineBuffer();
+    /** Null before the first slice. */
+    private Iterator<Packed> packed;
+
+    public SnapshotContent(Store store) {
+        this.store = store;
+    }
+
+    /** About how long a snapshot of the store is. */
+    public static long bytes(Store store) {
+        return store instanceof MemoryStore ? store.bytes() : 0;
+    }
+
+    SnapshotWriter.Header header(StorageSettings settings, int level, long firstSegment, long commit) {
+        return new SnapshotWriter.Header(
+                level,
+                settings.nodeId(),
+                settings.clusterName(),
+                firstSegment,
+                commit,
+                store instanceof MemoryStore memory ? memory.seed() : 0,
+                store instanceof DiskStore onDisk ? onDisk.number() : 0);
+    }
+
+    /** Empty after the last one. On the store's thread. */
+    List<Packed> nextSlice() {
+        if (packed == null) {
+            packed = store instanceof MemoryStore memory ? memory.packed() : Collections.emptyIterator();
+        }
+        return SnapshotWriter.slice(packed);
+    }
+
+    /** Writes a slice that is not empty. Background only. */
+    void append(List<Packed> slice, SnapshotWriter writer) throws IOException {
+        ((MemoryStore) store).lines(slice, lines);
+        writer.append(lines.lines(), slice.size());
+    }
+
+    /** Puts a whole snapshot in place, while nobody else uses the store or the disk. Background only. */
+    public void writeAtOnce(Disk disk, StorageSettings settings, int level, long firstSegment, long commit)
+            throws IOException {
+        if (store instanceof DiskStore onDisk) {
+            onDisk.markCheckpoint(firstSegment);
+            onDisk.table().flush();
+        }
+        SnapshotWriter snapshot =
+                SnapshotWriter.create(disk, header(settings, level, firstSegment, commit), bytes(store));
+        try {
+            for (List<Packed> slice = nextSlice(); !slice.isEmpty(); slice = nextSlice()) {
+                append(slice, snapshot);
+            }
+            snapshot.finish();
+            boolean proven = false;
+            while (!proven) {
+                proven = snapshot.verify(settings);
+            }
+        } catch (IOException e) {
+            snapshot.abandon();
+            throw e;
+        }
+        Disk.DiskFile before = snapshot.publish();
+        if (before != null) {
+            before.close();
+        }
+    }
+}

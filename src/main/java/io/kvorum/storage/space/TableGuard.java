@@ -1,0 +1,237 @@
+package io.kvorum.storage.space;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.Table;
+import io.kvorum.port.TableUsage;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.disk.Scrub;
+import io.kvorum.storage.metadata.DamageMark;
+import io.kvorum.storage.wal.SegmentWriter;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Looks after the table of a store on disk. It refuses writes that the table could not take, and retries rows that found no room.
+ * It compacts the table when the records have shrunk. A start reads no rows, so it also has all of them verified once a week.
+ * Used on the store's thread.
+ */
+public final class TableGuard {
+    public static final long RETRY_MILLIS = 1_000;
+    public static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
+    public static final int LEAST_FREED_BYTES = 1 << 20;
+    /** A compaction waits for the end of a wave of deletes, but no longer than so many checks. */
+    private static final int MOST_WAITS = 60;
+
+    private static final long UPGRADE_PAUSE_MILLIS = 20;
+
+    private static final long COMPACTION_RETRY_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long SCRUB_MILLIS = TimeUnit.DAYS.toMillis(7);
+
+    private final DiskStore store;
+    private final StoragePorts ports;
+    private final Consumer<Throwable> fatal;
+    private final long diskReserveBytes;
+    private final FullCompactions compactions = new FullCompactions();
+    private boolean upgradeBegun;
+    private boolean stopped;
+    private boolean compacting;
+    private long lastShrunkBytes;
+    private int waits;
+    private volatile Room room = new Room(Long.MAX_VALUE, TableUsage.NONE);
+
+    private record Room(long usableBytes, TableUsage table) {}
+
+    private interface TableWork {
+        void run() throws IOException;
+    }
+
+    /** @param fatal hears that the table cannot be trusted any more */
+    public TableGuard(DiskStore store, StoragePorts ports, long diskReserveBytes, Consumer<Throwable> fatal) {
+        this.diskReserveBytes = diskReserveBytes;
+        this.store = store;
+        this.ports = ports;
+        this.fatal = fatal;
+    }
+
+    public void start() {
+        store.onFailure(cause -> {
+            fail(cause);
+            return new KvorumException(FailureCode.NOT_READY, "The node's disk failed, and the node is stopping");
+        });
+        later(RETRY_MILLIS, this::retry);
+        sample();
+        scrubLater();
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    /** See {@link TableUsage#reserveBytes}. */
+    public long workingBytes() {
+        return room.table().reserveBytes();
+    }
+
+    /**
+     * To be called before a record is appended to the log: afterwards the table has to take it.
+     *
+     * @throws KvorumException DISK_FULL or OVERLOADED
+     */
+    public void requireRoom() {
+        store.requireRoom();
+        if (store.table().isBehind()) {
+            throw new KvorumException(
+                    FailureCode.OVERLOADED, "Compaction is falling behind: write more slowly, or use a faster disk");
+        }
+    }
+
+    private long roomBytes() {
+        return room.usableBytes() - workingBytes() - diskReserveBytes;
+    }
+
+    /** What the table takes now, and what it may still grow by. Callable from any thread. */
+    public long capacityBytes() {
+        Room sampled = room;
+        double free = (double) sampled.usableBytes() - sampled.table().reserveBytes() - diskReserveBytes;
+        return (long) Math.max(0, free + sampled.table().bytes());
+    }
+
+    /** Makes the table's rows durable in the background. An idle node takes no checkpoint, which would do that. */
+    public void flush() {
+        onReader(store.table()::flush, () -> {}, () -> {});
+    }
+
+    /** The directory is durably at this level. Upgrades the table's indexes in the background if that allows it. */
+    public void useLevel(int level) {
+        unlessStopped(() -> {
+            store.useLevel(level);
+            if (!upgradeBegun && store.isUpgrading()) {
+                upgradeBegun = true;
+                later(RETRY_MILLIS, this::upgrade);
+            }
+        });
+    }
+
+    /** Like a delete, the upgrade may use part of the reserve: expired values are freed only once it has indexed them. */
+    private void upgrade() {
+        if (store.isFull() || store.table().isBehind() || roomBytes() < -diskReserveBytes / 4) {
+            later(RETRY_MILLIS, this::upgrade);
+            return;
+        }
+        store.prefetchUpgrade(() -> unlessStopped(() -> {
+            store.upgradeSlice();
+            if (store.isUpgrading()) {
+                later(UPGRADE_PAUSE_MILLIS, this::upgrade);
+            }
+        }));
+    }
+
+    private void later(long millis, Runnable task) {
+        ports.scheduler().after(millis, () -> {
+            if (!stopped) {
+                task.run();
+            }
+        });
+    }
+
+    /** When the disk does not tell, the last figures stand. */
+    private void sample() {
+        ports.readers()
+                .run(
+                        () -> new Room(
+                                SegmentWriter.usableBytes(ports.disk()),
+                                ports.tables().usage()),
+                        sampled -> {
+                            room = sampled;
+                            later(RETRY_MILLIS, this::sample);
+                        },
+                        unknown -> later(RETRY_MILLIS, this::sample));
+    }
+
+    private void retry() {
+        try {
+            if (store.retry()) {
+                compactIfShrunk();
+            }
+            later(RETRY_MILLIS, this::retry);
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /** The table compacts by itself only as it is written to. Tombstones are too small for that, and a full disk takes nothing else. */
+    private void compactIfShrunk() {
+        long shrunk = store.shrunkBytes();
+        boolean isShrinking = shrunk > lastShrunkBytes;
+        lastShrunkBytes = shrunk;
+        long begunNanos = ports.clock().nanoTime();
+        boolean isWorthwhile = compactions.isWorthwhile(shrunk, store.bytes(), roomBytes(), begunNanos);
+        if (compacting || !isWorthwhile || (isShrinking && ++waits < MOST_WAITS)) {
+            return;
+        }
+        waits = 0;
+        compacting = true;
+        compactionStep(store.table()::compact, () -> {
+            store.markCompacted(shrunk);
+            compactions.ended(shrunk, begunNanos, ports.clock().nanoTime());
+            // An idle node takes no checkpoint, and would compact again after each start.
+            compactionStep(store.table()::flush, () -> compacting = false);
+        });
+    }
+
+    /** A compaction that fails loses nothing. If the table cannot go on, its next batch says so. */
+    private void compactionStep(TableWork work, TableWork then) {
+        onReader(work, then, () -> later(COMPACTION_RETRY_MILLIS, () -> compacting = false));
+    }
+
+    /** @param failed runs after any failure other than damage, which stops the node */
+    private void onReader(TableWork work, TableWork then, Runnable failed) {
+        ports.readers()
+                .run(
+                        () -> {
+                            work.run();
+                            return null;
+                        },
+                        done -> unlessStopped(then),
+                        cause -> unlessStopped(() -> {
+                            if (cause instanceof DamagedTableException) {
+                                fail(cause);
+                            } else {
+                                failed.run();
+                            }
+                        }));
+    }
+
+    private void scrubLater() {
+        later(Math.min(LONGEST_SCRUB_PAUSE_MILLIS, SCRUB_MILLIS / Scrub.slices(store)), () -> ports.readers()
+                .run(() -> Scrub.verifyNext(store.table()), this::scrubbed, cause -> unlessStopped(() -> fail(cause))));
+    }
+
+    private void scrubbed(Table.Row cursor) {
+        unlessStopped(() -> {
+            store.table().apply(List.of(cursor));
+            scrubLater();
+        });
+    }
+
+    /** Readers may still be at work when the node stops and closes the table. */
+    private void unlessStopped(TableWork work) {
+        try {
+            if (!stopped) {
+                work.run();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(Throwable cause) {
+        stop();
+        fatal.accept(DamageMark.noting(cause, store.number(), ports.disk(), ports.background()));
+    }
+}

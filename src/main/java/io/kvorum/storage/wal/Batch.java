@@ -1,0 +1,74 @@
+package io.kvorum.storage.wal;
+
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.version.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Records that go to disk in one group commit, and who waits for them. */
+public final class Batch {
+    private final long firstSequence;
+    private final List<Record> records = new ArrayList<>();
+    private final List<Consumer<Throwable>> waiters = new ArrayList<>();
+    private long bytes;
+    private long memory;
+
+    Batch(long firstSequence) {
+        this.firstSequence = firstSequence;
+    }
+
+    boolean hasRoom(Record record, StorageSettings settings) {
+        return records.size() < settings.batchRecords()
+                && (records.isEmpty() || bytes + record.line().length + 1 <= settings.batchBytes());
+    }
+
+    /**
+     * Adds a record to the batch.
+     *
+     * @param heapBytes what the record takes of the heap
+     */
+    void add(Record record, long heapBytes) {
+        records.add(record);
+        memory += heapBytes;
+        bytes += record.line().length + 1L;
+    }
+
+    void await(Consumer<Throwable> waiter) {
+        waiters.add(waiter);
+    }
+
+    public long firstSequence() {
+        return firstSequence;
+    }
+
+    long lastSequence() {
+        return firstSequence + records.size() - 1;
+    }
+
+    public List<Record> records() {
+        return records;
+    }
+
+    List<Consumer<Throwable>> waiters() {
+        return waiters;
+    }
+
+    /** Length of the record lines. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** What the records take of the heap. */
+    long memory() {
+        return memory;
+    }
+
+    List<byte[]> lines() {
+        List<byte[]> lines = new ArrayList<>(records.size());
+        for (Record record : records) {
+            lines.add(record.line());
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,111 @@
+package io.kvorum.storage.wal;
+
+import io.kvorum.storage.StorageException;
+import io.kvorum.storage.metadata.Damage;
+import io.kvorum.version.RecordFields;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * How damage is taken: a salvage goes past it and notes here what it could not read, the first hundred places; everybody else
+ * notes nothing, and what is corrupt for sure ends the start.
+ */
+public final class SkipLog {
+    private static final int MAX_NOTES = 100;
+    private static final int MAX_KEY = 120;
+    private static final String KEY = RecordFields.BEGINNING + '"';
+
+    private final boolean salvaging;
+    private final List<String> notes = new ArrayList<>();
+    private long skipped;
+
+    public SkipLog(boolean salvaging) {
+        this.salvaging = salvaging;
+    }
+
+    public boolean isSalvaging() {
+        return salvaging;
+    }
+
+    /**
+     * Notes damage that the reader wants to skip.
+     *
+     * @throws StorageException the refusal to start, unless this is a salvage
+     */
+    public void goPast(Damage damage) {
+        if (!salvaging) {
+            throw damage.refusal();
+        }
+    }
+
+    /** A line that cannot be read as it stands: hands on the records that are whole in it, and notes what is between. */
+    public void line(String file, LineReader lines, Consumer<RecordLine> sink) {
+        if (!salvaging) {
+            return;
+        }
+        byte[] line = lines.line();
+        if (line.length == 0) {
+            place(file + ", bytes " + lines.offset() + ".." + lines.end());
+            return;
+        }
+        long before = skipped;
+        int read = 0;
+        for (IntactRecord intact : IntactRecord.in(line)) {
+            bytes(file, lines.offset(), line, read, intact.start());
+            sink.accept(RecordLine.of(intact.record()));
+            read = intact.end();
+        }
+        bytes(file, lines.offset(), line, read, line.length);
+        if (skipped == before) {
+            place(file + ", the end of the line at byte " + lines.offset());
+        }
+    }
+
+    private void bytes(String file, long offset, byte[] line, int from, int to) {
+        if (from < to) {
+            String key = keyOf(line, from);
+            place(file + ", bytes " + (offset + from) + ".." + (offset + to)
+                    + (key == null ? "" : ", key \"" + key + "\""));
+        }
+    }
+
+    /** Anything else that is missing or damaged. */
+    public void place(String description) {
+        if (!salvaging) {
+            return;
+        }
+        skipped++;
+        if (notes.size() < MAX_NOTES) {
+            notes.add(description);
+        }
+    }
+
+    /** The key in what is left of a record line, as it is written there; null when it is not readable. */
+    private static String keyOf(byte[] line, int from) {
+        String start =
+                new String(line, from, Math.min(line.length - from, KEY.length() + MAX_KEY), StandardCharsets.UTF_8);
+        if (!start.startsWith(KEY)) {
+            return null;
+        }
+        for (int i = KEY.length(); i < start.length(); i++) {
+            if (start.charAt(i) == '\\') {
+                i++;
+            } else if (start.charAt(i) == '"') {
+                return start.substring(KEY.length(), i);
+            }
+        }
+        return start.substring(KEY.length()) + "…";
+    }
+
+    public boolean isEmpty() {
+        return skipped == 0;
+    }
+
+    public String summary() {
+        String more = skipped > notes.size() ? "; and " + (skipped - notes.size()) + " more" : "";
+        return "Salvage skipped " + skipped + (skipped == 1 ? " damaged part: " : " damaged parts: ")
+                + String.join("; ", notes) + more;
+    }
+}

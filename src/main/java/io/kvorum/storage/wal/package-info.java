@@ -1,0 +1,5 @@
+/**
+ * The write-ahead log. {@code Wal} collects records for a group commit, {@code SegmentWriter} writes them as {@code WalFormat} describes,
+ * and {@code SegmentScanner} reads them back and tells a torn tail from corruption.
+ */
+package io.kvorum.storage.wal;
