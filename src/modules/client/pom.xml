@@ -183,6 +183,20 @@
                     <exclude>io/kvorum/**/console/**</exclude>
                   </excludes>
                 </filter>
+                <!-- Its factory names every algorithm, and Kvorum uses only XXH3. -->
+                <filter>
+                  <artifact>com.dynatrace.hash4j:hash4j</artifact>
+                  <excludes>
+                    <exclude>**/ChibiHash*</exclude>
+                    <exclude>**/*FarmHash*</exclude>
+                    <exclude>**/*Komihash*</exclude>
+                    <exclude>**/MetroHash*</exclude>
+                    <exclude>**/Murmur3*</exclude>
+                    <exclude>**/PolymurHash*</exclude>
+                    <exclude>**/Rapidhash*</exclude>
+                    <exclude>**/*Wyhash*</exclude>
+                  </excludes>
+                </filter>
                 <!-- Loaded by name. -->
                 <filter>
                   <artifact>io.vertx:vertx-core-logging</artifact>
