@@ -197,7 +197,8 @@ final class PeerLink {
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)
                 || (call.isAboutKeys() && timeoutMillis < fairMillis);
-        // A peer that answers other calls is only busy. Taking it for down would fail all that waits for it, and the retries
+        // A peer that answers other calls is only busy. Taking it for down would fail all that waits for it, and the
+        // retries
         // would make it busier.
         return PeerHttp.meansDown(failure)
                 && !(failure instanceof TimeoutException && (mayTakeLonger || peer.wasHealthyWithin(fairMillis)));

@@ -23,7 +23,9 @@ final class PackedDue {
                         ? Expiry.NEVER_MILLIS
                         : kind.dueMillis(packer.unpack(record).versioned());
             case RECEIPTS ->
-                mayHaveReceiptsToStrip(record) ? kind.dueMillis(packer.unpack(record).versioned()) : Expiry.NEVER_MILLIS;
+                mayHaveReceiptsToStrip(record)
+                        ? kind.dueMillis(packer.unpack(record).versioned())
+                        : Expiry.NEVER_MILLIS;
             case TOMBSTONES ->
                 hasValue ? Expiry.NEVER_MILLIS : Packer.timestamp(record).millis();
         };
