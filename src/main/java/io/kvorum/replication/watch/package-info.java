@@ -21,8 +21,8 @@
  *
  * <ol>
  *   <li>One read of a key runs at a time, and leaves its result on enough replicas for the next read of any node. So events never go back.
- *   <li>A local read rests only on notices of replicas that counted for the last mark, and on a record that holds all that the view has
- *       read since that mark began. So late notices take no follower back.
+ *   <li>A local read uses only notices of replicas that counted for the last mark. This node's record must also hold everything that
+ *       the view has read since that mark began. So late notices take no follower back.
  *   <li>For each swept replica and each key, one of three holds: the replica adds nothing to the view, the key is dirty for it, or its
  *       journal has a notice that the view has yet to hear.
  *   <li>A mark stands only if every key has Q = max(R, N - W + 1) replicas for which the first of these was true after the mark began.
