@@ -255,7 +255,8 @@ public final class Node {
                 .compose(deployed -> coordinator.open(this::loseCluster))
                 .onSuccess(ready -> {
                     if (isRestart) {
-                        view.serving().await(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
+                        view.serving()
+                                .requireWarmUp(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
                     }
                     state.enter(HealthSource.Status.UP);
                     ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));

@@ -34,8 +34,8 @@ public final class ServingCheck {
         this.topology = topology;
     }
 
-    /** To be called before a restarted node says that it is up. A new one does not wait, because no rolling restart does for it. */
-    public synchronized void await(WarmUp begun) {
+    /** Keeps a restarted node from serving until it is warm. To be called before the node says that it is up. */
+    public synchronized void requireWarmUp(WarmUp begun) {
         warmUp = begun;
     }
 

@@ -76,7 +76,7 @@ class ServingCheckTest {
     }
 
     private void restart() {
-        check.await(new WarmUp(clock, () -> compilerMillis, 10_000));
+        check.requireWarmUp(new WarmUp(clock, () -> compilerMillis, 10_000));
         check.pinged("b", UP);
     }
 
