@@ -253,14 +253,15 @@ public final class Node {
                 .compose(deployed -> deploy(new SnapshotVerticle(
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
                 .compose(deployed -> coordinator.open(this::loseCluster))
-                .onSuccess(ready -> {
-                    if (isRestart) {
-                        view.serving()
-                                .requireWarmUp(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
-                    }
-                    state.enter(HealthSource.Status.UP);
-                    ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
-                });
+                .onSuccess(ready -> becomeReady());
+    }
+
+    private void becomeReady() {
+        if (isRestart) {
+            view.serving().requireWarmUp(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
+        }
+        state.enter(HealthSource.Status.UP);
+        ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
     }
 
     /** Completes when the first quotas are in force. */
