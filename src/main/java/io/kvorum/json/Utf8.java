@@ -22,6 +22,8 @@ public final class Utf8 {
     /** So many bytes go through the automaton before ASCII is skipped again. */
     private static final int RUN = 64;
 
+    private static final char REPLACEMENT = 0xfffd;
+
     static {
         allow(WHOLE, 0x00, 0x7f, WHOLE);
         allow(WHOLE, 0xc2, 0xdf, ONE_MORE);
@@ -51,7 +53,9 @@ public final class Utf8 {
 
     /** The text of these bytes, or null when they are not valid UTF-8. */
     public static String decodeOrNull(byte[] bytes) {
-        return isValid(bytes) ? new String(bytes, StandardCharsets.UTF_8) : null;
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        // The decoder replaces all that is malformed, so only a text with that character needs a check.
+        return text.indexOf(REPLACEMENT) < 0 || isValid(bytes) ? text : null;
     }
 
     /** Whether the bytes are valid UTF-8. */

@@ -18,7 +18,8 @@ class Utf8Test {
     };
 
     private static boolean agrees(byte[] bytes) {
-        return Utf8.isValid(bytes) == Arrays.equals(new String(bytes, UTF_8).getBytes(UTF_8), bytes);
+        boolean isValid = Arrays.equals(new String(bytes, UTF_8).getBytes(UTF_8), bytes);
+        return Utf8.isValid(bytes) == isValid && (Utf8.decodeOrNull(bytes) != null) == isValid;
     }
 
     /** The number's digits choose the bytes. */
@@ -53,6 +54,13 @@ class Utf8Test {
             assertThat(agrees(text) && agrees(part)).isTrue();
             assertThat(Utf8.isValid(text, from, to)).isEqualTo(Utf8.isValid(part));
         });
+    }
+
+    @Test
+    void a_text_may_contain_the_replacement_character_itself() {
+        String text = "a" + Character.toString(0xfffd);
+
+        assertThat(Utf8.decodeOrNull(text.getBytes(UTF_8))).isEqualTo(text);
     }
 
     @Test
