@@ -122,16 +122,21 @@ public final class BodyReader implements UploadWatch.Upload {
         }
         int needed = length + more;
         if (needed > collected.length) {
-            long room = Math.max(needed, GROWTH * (long) collected.length);
-            long expected = limit;
-            if (declared > 0) {
-                room = Math.max(room, MADE_AT_FIRST);
-                expected = Math.max(needed, declared);
-            }
-            int made = (int) Math.min(room, expected);
+            int made = needed <= declared
+                    ? stepToDeclared(needed)
+                    : (int) Math.min(Math.max(needed, GROWTH * (long) collected.length), limit);
             take(made);
             collected = Arrays.copyOf(collected, made);
         }
+    }
+
+    /** Counts down from the declared length, so that the last step copies a quarter of the body and not nearly all of it. */
+    private int stepToDeclared(int needed) {
+        int room = declared;
+        while (room > MADE_AT_FIRST && room / GROWTH >= needed) {
+            room /= GROWTH;
+        }
+        return room;
     }
 
     private byte[] whole() {
