@@ -5,14 +5,16 @@ import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.port.Scheduler;
+import io.kvorum.request.Operation;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -23,14 +25,20 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>A call that finds no request under way leaves at once, as a request of its own.
  *   <li>While two calls or more are under way, further ones gather until these have ended, a batch is full, or 10 ms have passed.
- *       They wait longer only when all connections are in use. See also {@link Gathering}.
+ *       They wait longer only when all connections are in use. See also {@link Gathering} and {@link #ENOUGH_READS}.
  *   <li>Calls leave in the order in which they came. A batch has each key once, because a node runs the items of one key one after
- *       the other, and each would wait for the disk.
+ *       the other, and each would wait for the disk. Equal reads share an item.
  *   <li>Batches go only to an endpoint that has shown that it answers items in any order. Else a slow item would hold up the rest.
  * </ol>
  */
 final class Outbox {
     static final int MOST_CALLS = 64;
+
+    /**
+     * So many calls leave at once when the last is a read, unless more are under way. The client then works on one half of its calls
+     * while the node works on the other. Writes gain more from sharing an fsync.
+     */
+    static final int ENOUGH_READS = MOST_CALLS / 2;
 
     /** Far below what nodes and proxies take by default. */
     private static final int MOST_BYTES = 64 * 1024;
@@ -114,6 +122,8 @@ final class Outbox {
         waiting.add(call);
         if (underWay.isEmpty() && waiting.size() == 1 && !gathering.isOn()) {
             flush();
+        } else if (hasEnoughReads(call)) {
+            sendDue(waiting.size());
         } else if (mayLeave()) {
             flushSoon();
         } else {
@@ -133,6 +143,12 @@ final class Outbox {
 
     private boolean mayLeave() {
         return !takesBatches || waiting.size() >= MOST_CALLS || (!isBusy() && !gathering.isOn());
+    }
+
+    private boolean hasEnoughReads(Call last) {
+        return waiting.size() == ENOUGH_READS
+                && awaitedCalls <= ENOUGH_READS
+                && last.request().operation() == Operation.GET;
     }
 
     private void linger() {
@@ -174,12 +190,17 @@ final class Outbox {
             linger();
             return;
         }
+        // Of calls that cannot share a batch, none has to wait for the one before.
+        sendDue(waiting.size() < MOST_CALLS ? waiting.size() : 0);
+    }
+
+    /** Sends so many calls, if there are connections for them, and any others that may leave. */
+    private void sendDue(int calls) {
         if (linger != null) {
             linger.cancel();
             linger = null;
         }
-        // Of calls that cannot share a batch, none has to wait for the one before.
-        int due = waiting.size() < MOST_CALLS ? waiting.size() : 0;
+        int due = calls;
         while (first() != null && underWay.size() < transport.options().connections() && (due > 0 || mayLeave())) {
             due -= sendNext();
         }
@@ -223,11 +244,14 @@ final class Outbox {
         if (!takesBatches || first() == null || !calls.get(0).fitsBatch()) {
             return calls;
         }
-        Set<String> keys = new HashSet<>(List.of(leader.key()));
+        Map<String, KvRequest> byKey = new HashMap<>(Map.of(leader.key(), leader));
         int bytes = BatchItems.size(leader);
         while (calls.size() < MOST_CALLS && first() != null) {
             KvRequest next = first().request();
-            if (!first().fitsBatch() || bytes + BatchItems.size(next) > MOST_BYTES || !keys.add(next.key())) {
+            KvRequest ofSameKey = byKey.putIfAbsent(next.key(), next);
+            if (!first().fitsBatch()
+                    || bytes + BatchItems.size(next) > MOST_BYTES
+                    || (ofSameKey != null && !SharedBatch.canShareItem(ofSameKey, next))) {
                 break;
             }
             bytes += BatchItems.size(next);

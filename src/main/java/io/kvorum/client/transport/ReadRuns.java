@@ -1,11 +1,13 @@
 package io.kvorum.client.transport;
 
 import io.kvorum.client.DeleteResult;
+import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.PutResult;
 import io.kvorum.client.Replicas;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestOptions;
 
 /**
  * Keeps concurrent reads in one batch. Routed by key they would make a batch for each node, and each of these its own calls to the other
@@ -17,6 +19,9 @@ final class ReadRuns {
     /** Long enough that few batches are split, and short enough that thousands of calls at once keep all nodes busy. */
     static final int READS = 16 * Outbox.MOST_CALLS;
 
+    private static final RequestOptions LINEARIZABLE =
+            KvRequest.get("any", GetOptions.DEFAULT.linearizable()).options();
+
     private long reads;
     private volatile boolean quorumsOverlap = true;
 
@@ -27,9 +32,10 @@ final class ReadRuns {
 
     /** Whether any replica will do. A read with its own R may miss a write although the answers of both call their quorums strict. */
     boolean takes(KvRequest request) {
-        return quorumsOverlap
-                && request.operation() == Operation.GET
-                && request.options().isEmpty();
+        return request.operation() == Operation.GET
+                && (request.options().isEmpty()
+                        ? quorumsOverlap
+                        : request.options().equals(LINEARIZABLE));
     }
 
     /** Counts a read, and yields the number of its run. */

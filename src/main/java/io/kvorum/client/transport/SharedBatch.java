@@ -6,7 +6,9 @@ import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.protocol.BatchResults;
+import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Operation;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -16,12 +18,16 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * One {@code POST /kv} that carries calls which know nothing of each other. Each gets its result as soon as that arrives, in the form of
  * the answer to a single request. Used on one context.
+ *
+ * <p>Calls of the same key are {@linkplain #canShareItem equal reads}, and share one item. All of them began before it was sent, so its
+ * result is as fresh as their own would be.
  */
 final class SharedBatch {
     private static final String PATH = "/kv";
@@ -33,8 +39,8 @@ final class SharedBatch {
     private final List<Outbox.Call> calls;
     private final String requestId = HttpTransport.newRequestId();
 
-    /** The calls that were sent, by their places in the batch. Null where one has its answer, or has stopped waiting. */
-    private final List<Outbox.Call> items = new ArrayList<>();
+    /** For each item that was sent, the calls that still wait for its result. */
+    private final List<List<Outbox.Call>> items = new ArrayList<>();
 
     private int awaited;
     private int results;
@@ -54,6 +60,10 @@ final class SharedBatch {
         this.transport = transport;
         this.endpoint = endpoint;
         this.calls = calls;
+    }
+
+    static boolean canShareItem(KvRequest earlier, KvRequest later) {
+        return later.operation() == Operation.GET && later.equals(earlier);
     }
 
     /** Asks whether an endpoint answers items in any order. The one item is empty, so that every node refuses it and does nothing. */
@@ -93,19 +103,21 @@ final class SharedBatch {
     }
 
     private Future<Void> sendOn(HttpClientRequest request) {
-        ByteArrayBuilder body = new ByteArrayBuilder();
+        Map<String, List<Outbox.Call>> byKey = new LinkedHashMap<>();
         for (Outbox.Call call : calls) {
             if (call.isWanted()) {
-                int place = items.size();
-                items.add(call);
-                awaited++;
-                body.write(place == 0 ? '[' : ',');
-                body.write(call.send(requestId, () -> abandon(place, request)));
+                byKey.computeIfAbsent(call.request().key(), first -> new ArrayList<>(1))
+                        .add(call);
             }
         }
-        if (items.isEmpty()) {
+        if (byKey.isEmpty()) {
             request.reset();
             return Future.succeededFuture();
+        }
+        ByteArrayBuilder body = new ByteArrayBuilder();
+        for (List<Outbox.Call> sharers : byKey.values()) {
+            body.write(items.isEmpty() ? '[' : ',');
+            body.write(addItem(sharers, request));
         }
         body.write(']');
         long sentNanos = HttpTransport.nanoTime();
@@ -123,20 +135,31 @@ final class SharedBatch {
                                 .mapEmpty());
     }
 
-    /** The connection is given up with the last call that waits on it. */
-    private void abandon(int place, HttpClientRequest request) {
-        if (take(place) != null && awaited == 0) {
-            request.reset();
+    /** Yields the item of the latest of these calls, which has the most time left. */
+    private byte[] addItem(List<Outbox.Call> sharers, HttpClientRequest request) {
+        items.add(sharers);
+        awaited += sharers.size();
+        byte[] item = null;
+        for (Outbox.Call call : sharers) {
+            item = call.send(requestId, () -> {
+                // The connection is given up with the last call that waits on it.
+                if (sharers.remove(call) && --awaited == 0) {
+                    request.reset();
+                }
+            });
         }
+        return item;
     }
 
-    /** The call at this place, which is awaited no longer; null when there is none. */
-    private Outbox.Call take(int place) {
-        Outbox.Call call = place < items.size() ? items.set(place, null) : null;
-        if (call != null) {
-            awaited--;
+    /** The calls of the item at this place, which are awaited no longer. */
+    private List<Outbox.Call> take(int place) {
+        if (place >= items.size()) {
+            return List.of();
         }
-        return call;
+        List<Outbox.Call> sharers = List.copyOf(items.get(place));
+        items.get(place).clear();
+        awaited -= sharers.size();
+        return sharers;
     }
 
     private Future<Void> readResults(HttpClientResponse response) {
@@ -160,16 +183,14 @@ final class SharedBatch {
             }
             end = End.IN_ORDER;
         }
-        Outbox.Call call = take((result.item() == 0 ? results : result.item()) - 1);
-        if (call == null) {
-            return;
-        }
-        if (result.body() == null) {
-            call.failed(transport.answerTooLong());
-        } else if (status == 0) {
-            call.failed(new IOException("the call's result in the batch response is not a Kvorum response"));
-        } else {
-            call.answered(new HttpCall.Answer(status, result.body(), id, null, false));
+        for (Outbox.Call call : take((result.item() == 0 ? results : result.item()) - 1)) {
+            if (result.body() == null) {
+                call.failed(transport.answerTooLong());
+            } else if (status == 0) {
+                call.failed(new IOException("the call's result in the batch response is not a Kvorum response"));
+            } else {
+                call.answered(new HttpCall.Answer(status, result.body(), id, null, false));
+            }
         }
     }
 
@@ -193,20 +214,14 @@ final class SharedBatch {
             end = End.REFUSED;
         } else if (status >= 400) {
             for (int place = 0; place < items.size(); place++) {
-                Outbox.Call call = take(place);
-                if (call != null) {
-                    call.answered(answer);
-                }
+                take(place).forEach(call -> call.answered(answer));
             }
         }
     }
 
     private void failRest(Throwable failure) {
         for (int place = 0; place < items.size(); place++) {
-            Outbox.Call call = take(place);
-            if (call != null) {
-                call.failed(failure);
-            }
+            take(place).forEach(call -> call.failed(failure));
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.FakeHttpNode;
 import io.kvorum.client.FakeStore;
+import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
@@ -26,6 +27,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxExtension;
@@ -37,7 +39,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +83,9 @@ class BatchingTest {
             bodies.put(request, body);
             if (body.toString().equals(PROBE)) {
                 request.response().end(probeAnswer);
+            } else if (request.path().equals(HealthProbe.PATH)) {
+                // A call that happens to be slow makes the client check the endpoint.
+                request.response().end();
             } else {
                 arrived.add(request);
             }
@@ -287,6 +295,86 @@ class BatchingTest {
         assertThat(keys(batch)).containsExactly("a", "c");
         batch.response().end("[" + done(1, "a") + "," + done(2, "c") + "]");
         assertThat(List.of(answer(next()), answer(next()))).containsExactly("PUT /kv/large", "PUT /kv/d");
+    }
+
+    @Test
+    void equal_reads_share_an_item_but_not_across_a_write_or_other_options() {
+        hold();
+        List<Future<GetResult>> reads =
+                Stream.of("a", "b", "a").map(client::get).toList();
+        client.get("b", GetOptions.DEFAULT.linearizable());
+        client.put("a", "1");
+        client.get("a");
+        HttpServerRequest batch = release();
+        assertThat(keys(batch)).containsExactly("a", "b");
+        batch.response().end("[" + done(2, "b") + "," + done(1, "a") + "]");
+        assertThat(reads).extracting(read -> await(read).key()).containsExactly("a", "b", "a");
+
+        batch = next();
+        assertThat(keys(batch)).containsExactly("b", "a");
+        batch.response().end("[" + done(1, "b") + "," + done(2, "a") + "]");
+        assertThat(answer(next())).isEqualTo("GET /kv/a");
+    }
+
+    @Test
+    void a_read_shares_no_item_that_has_left_already() {
+        hold();
+        List.of("a", "b").forEach(client::get);
+        HttpServerRequest batch = release();
+        Future<GetResult> later = client.get("a");
+        batch.response().end("[" + done(1, "a") + "," + done(2, "b") + "]");
+
+        HttpServerRequest own = next();
+        assertThat(later.isComplete()).isFalse();
+        assertThat(answer(own)).isEqualTo("GET /kv/a");
+    }
+
+    @Test
+    void all_reads_of_an_item_go_on_when_it_gets_no_result() {
+        hold();
+        List<Future<GetResult>> reads =
+                Stream.of("a", "a", "a").map(client::get).toList();
+        HttpServerRequest batch = release();
+        assertThat(keys(batch)).containsExactly("a");
+        batch.response().end("[]");
+
+        assertThat(reads).extracting(read -> await(read).found()).containsExactly(false, false, false);
+    }
+
+    @Test
+    void half_a_batch_of_reads_leaves_without_waiting_for_more_but_writes_wait() {
+        client = KvClient.http(vertx, options.connections(8).retryWrites(false));
+        assertThat(largestBatchOf(client::get)).isEqualTo(Outbox.ENOUGH_READS);
+        assertThat(largestBatchOf(client::delete)).isGreaterThan(Outbox.ENOUGH_READS);
+    }
+
+    /** Makes 50 calls in one turn of the one event loop, at an endpoint that is known to take batches. */
+    private int largestBatchOf(Function<String, Future<?>> call) {
+        AtomicInteger largest = new AtomicInteger();
+        first.overrideWithBody((request, body) -> {
+            if (request.path().equals("/kv")) {
+                JsonArray items = body.toJsonArray();
+                largest.accumulateAndGet(items.size(), Math::max);
+                request.response()
+                        .end(IntStream.rangeClosed(1, items.size())
+                                .mapToObj(item ->
+                                        done(item, items.getJsonObject(item - 1).getString("key")))
+                                .toList()
+                                .toString());
+            } else {
+                answer(request);
+            }
+        });
+        for (int round = 0; round < 2; round++) {
+            largest.set(0);
+            Promise<Object> ended = Promise.promise();
+            vertx.runOnContext(now -> Future.all(IntStream.range(0, 50)
+                            .<Future<?>>mapToObj(i -> call.apply("k" + i))
+                            .toList())
+                    .onComplete(ended::complete, ended::fail));
+            await(ended.future());
+        }
+        return largest.get();
     }
 
     @Test

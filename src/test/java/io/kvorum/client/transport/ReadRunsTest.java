@@ -104,6 +104,16 @@ class ReadRunsTest {
     }
 
     @Test
+    void concurrent_linearizable_reads_go_to_one_node_whatever_the_quorums() {
+        strict = false;
+        await(client.put("weak", "v"));
+
+        List<String> nodes = nodesAtOnce(KEYS, key -> client.get(key, GetOptions.DEFAULT.linearizable()));
+
+        assertThat(nodes.subList(FIRST, KEYS.size())).containsOnly(nodes.get(FIRST));
+    }
+
+    @Test
     void concurrent_writes_keep_the_nodes_of_their_keys() {
         assertThat(nodesAtOnce(KEYS, key -> client.put(key, "v"))).isEqualTo(ownNodes());
     }
