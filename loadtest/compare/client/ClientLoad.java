@@ -1,7 +1,5 @@
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
@@ -20,9 +18,6 @@ final class ClientLoad {
     /** Whether each key is taken once, in order, and the load ends with the last. Otherwise keys are taken at random. */
     private final boolean once;
 
-    /** Null for none. */
-    private final Duration ttl;
-
     private final int calls;
     private final String value;
     private final long endNanos;
@@ -40,15 +35,14 @@ final class ClientLoad {
         this.once = Boolean.parseBoolean(load.get("once"));
         this.value = "x".repeat(Integer.parseInt(load.get("bytes")));
         this.endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Integer.parseInt(load.get("seconds")));
-        this.ttl = load.containsKey("ttl") ? Duration.ofSeconds(Integer.parseInt(load.get("ttl"))) : null;
         this.calls = Integer.parseInt(load.get("calls"));
         this.running = new CountDownLatch(calls);
     }
 
     String run() throws InterruptedException {
         long beganNanos = System.nanoTime();
-        for (int turn = 0; turn < calls; turn++) {
-            call(turn);
+        for (int i = 0; i < calls; i++) {
+            call();
         }
         running.await();
         return String.format(
@@ -67,37 +61,24 @@ final class ClientLoad {
     }
 
     /** Makes one call, and the next one when that has ended. */
-    private void call(long turn) {
+    private void call() {
         long beganNanos = System.nanoTime();
-        int number = keyOf(turn);
+        int number = once ? taken.incrementAndGet() : 1 + ThreadLocalRandom.current().nextInt(keys);
         if (beganNanos - endNanos >= 0 || number > keys) {
             running.countDown();
             return;
         }
-        String key = Loads.key(prefix, number);
-        CompletionStage<?> answer = ttl == null ? store.call(op, key, value) : store.call(op, key, value, ttl);
-        answer.whenComplete((result, failure) -> {
+        store.call(op, Loads.key(prefix, number), value).whenComplete((result, failure) -> {
             micros.recordValue((System.nanoTime() - beganNanos) / 1000);
             if (failure == null) {
-                call(turn + calls);
+                call();
                 return;
             }
             failed.increment();
             lastFailure = failure;
             // A client without a node may fail each call before it returns, and a direct call would then overflow the
             // stack.
-            ForkJoinPool.commonPool().execute(() -> call(turn + calls));
+            ForkJoinPool.commonPool().execute(this::call);
         });
-    }
-
-    /** For compare-and-set each caller goes round its own keys, so that no condition fails. The keys are a multiple of the calls. */
-    private int keyOf(long turn) {
-        if (once) {
-            return taken.incrementAndGet();
-        }
-        return 1
-                + (op == Store.Op.CAS_TTL
-                        ? (int) (turn % keys)
-                        : ThreadLocalRandom.current().nextInt(keys));
     }
 }

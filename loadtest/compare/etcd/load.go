@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"log"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -24,12 +23,6 @@ type load struct {
 	created *atomic.Int64
 	// Whether all clients count in one key.
 	add bool
-	// Whether they count in random keys.
-	count bool
-	// Of each key; nil unless the clients compare and set. Each client has its own keys, which are a multiple of the clients.
-	revisions []int64
-	// For keys that are written now; 0 without a TTL.
-	lease *atomic.Int64
 }
 
 // What one client saw.
@@ -64,7 +57,7 @@ func (l load) run(members []member, length time.Duration) result {
 	for client := range tallies {
 		running.Go(func() {
 			random := rand.New(rand.NewPCG(l.seed, uint64(client)))
-			tallies[client] = l.ask(ctx, client, members[client%len(members)], random)
+			tallies[client] = l.ask(ctx, members[client%len(members)], random)
 		})
 	}
 	running.Wait()
@@ -72,7 +65,7 @@ func (l load) run(members []member, length time.Duration) result {
 }
 
 // One client, until the time is up. What is under way then counts as sent only.
-func (l load) ask(ctx context.Context, client int, store member, random *rand.Rand) tally {
+func (l load) ask(ctx context.Context, store member, random *rand.Rand) tally {
 	var seen tally
 	for ctx.Err() == nil {
 		key, put := l.key(1+random.IntN(l.keys)), random.IntN(100) < l.puts
@@ -81,13 +74,9 @@ func (l load) ask(ctx context.Context, client int, store member, random *rand.Ra
 		began := time.Now()
 		switch {
 		case l.created != nil:
-			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value, l.lease.Load())
-		case l.revisions != nil:
-			err = l.compareAndSet(ctx, store, (client+seen.sent*l.clients)%l.keys)
-		case l.count:
-			err = store.add(ctx, key, l.lease.Load())
+			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value)
 		case l.add:
-			err = store.add(ctx, l.key(0), l.lease.Load())
+			err = store.add(ctx, l.key(0))
 		case put:
 			err = store.put(ctx, key, l.value)
 		default:
@@ -110,26 +99,6 @@ func (l load) ask(ctx context.Context, client int, store member, random *rand.Ra
 		seen.latencies = append(seen.latencies, took)
 	}
 	return seen
-}
-
-func (l load) compareAndSet(ctx context.Context, store member, index int) (err error) {
-	l.revisions[index], err = store.compareAndSet(ctx, l.key(1+index), l.value, l.revisions[index], l.lease.Load())
-	return err
-}
-
-// Creates the keys that the clients will compare and set.
-func (l load) createKeys(members []member) {
-	var running sync.WaitGroup
-	for client := range l.clients {
-		running.Go(func() {
-			for index := client; index < l.keys; index += l.clients {
-				if err := l.compareAndSet(context.Background(), members[client%len(members)], index); err != nil {
-					log.Fatal(err)
-				}
-			}
-		})
-	}
-	running.Wait()
 }
 
 func (l load) sum(tallies []tally, length time.Duration) result {

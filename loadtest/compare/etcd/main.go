@@ -1,6 +1,6 @@
 // Load for etcd over gRPC, as wrk is for HTTP: so many clients, each of which has one request under way.
 //
-//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-create | -add | -count | -cas] [-ttl N]
+//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-create | -add]
 //	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -from N -to N
 //
 // The first asks for random keys, and prints the line of JSON that wrk/requests.lua
@@ -32,9 +32,6 @@ func main() {
 	puts := flag.Int("puts", 0, "percentage of PUTs among the requests")
 	create := flag.Bool("create", false, "transactions that each put a new key if it is absent")
 	add := flag.Bool("add", false, "loops of transactions that each add one to the same key")
-	count := flag.Bool("count", false, "the same for random keys")
-	cas := flag.Bool("cas", false, "transactions that each replace a key if it is unchanged")
-	ttl := flag.Int64("ttl", 0, "seconds that the keys of transactions last (default: for ever)")
 	seed := flag.Uint64("seed", 1, "of the order of the keys")
 	seconds := flag.Int("seconds", 10, "how long to ask")
 	from := flag.Int("from", 1, "the first key to put once")
@@ -53,15 +50,7 @@ func main() {
 		fmt.Printf("filled %d refused %d\n", *to-*from+1, refused)
 		return
 	}
-	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, add: *add, count: *count}
-	asked.lease = new(atomic.Int64)
-	if *ttl > 0 {
-		members[0].shareLeases(*ttl, asked.lease)
-	}
-	if *cas {
-		asked.revisions = make([]int64, *keys)
-		asked.createKeys(members)
-	}
+	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, add: *add}
 	if *create {
 		asked.created = new(atomic.Int64)
 	}

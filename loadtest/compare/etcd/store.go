@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log"
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -16,7 +14,6 @@ import (
 )
 
 var errMissing = errors.New("the key does not exist")
-var errChanged = errors.New("the key has changed")
 var errPresent = errors.New("the key exists")
 
 // The keys that are asked for, and what each holds.
@@ -31,8 +28,7 @@ func (s space) key(number int) []byte {
 
 // One connection to a member. etcd's own stubs without its client's layers, which take a fifth more processor time.
 type member struct {
-	kv     etcdserverpb.KVClient
-	leases etcdserverpb.LeaseClient
+	kv etcdserverpb.KVClient
 }
 
 func connect(address string, connections int) ([]member, error) {
@@ -44,7 +40,7 @@ func connect(address string, connections int) ([]member, error) {
 		if err != nil {
 			return nil, err
 		}
-		members[i] = member{etcdserverpb.NewKVClient(connection), etcdserverpb.NewLeaseClient(connection)}
+		members[i] = member{etcdserverpb.NewKVClient(connection)}
 	}
 	return members, nil
 }
@@ -55,9 +51,9 @@ func (m member) put(ctx context.Context, key, value []byte) error {
 }
 
 // Puts the key if it is absent.
-func (m member) create(ctx context.Context, key, value []byte, lease int64) error {
+func (m member) create(ctx context.Context, key, value []byte) error {
 	absent := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_CREATE, TargetUnion: &etcdserverpb.Compare_CreateRevision{}}
-	put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: value, Lease: lease}}}
+	put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: value}}}
 	answer, err := m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{absent}, Success: []*etcdserverpb.RequestOp{put}})
 	if err == nil && !answer.Succeeded {
 		return errPresent
@@ -65,52 +61,20 @@ func (m member) create(ctx context.Context, key, value []byte, lease int64) erro
 	return err
 }
 
-// Puts the key if it was last written at this revision, which is 0 for an absent key. Returns its revision afterwards.
-func (m member) compareAndSet(ctx context.Context, key, value []byte, revision, lease int64) (int64, error) {
-	unchanged := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_MOD, TargetUnion: &etcdserverpb.Compare_ModRevision{ModRevision: revision}}
-	put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: value, Lease: lease}}}
-	answer, err := m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{unchanged}, Success: []*etcdserverpb.RequestOp{put}})
-	if err != nil {
-		return revision, err
-	}
-	if !answer.Succeeded {
-		return revision, errChanged
-	}
-	return answer.Header.Revision, nil
-}
-
-// Keeps a fresh lease in current until the process ends. All writes of a second share it: a lease for each would double etcd's work.
-func (m member) shareLeases(ttlSeconds int64, current *atomic.Int64) {
-	grant := func() {
-		granted, err := m.leases.LeaseGrant(context.Background(), &etcdserverpb.LeaseGrantRequest{TTL: ttlSeconds})
-		if err != nil {
-			log.Fatal(err)
-		}
-		current.Store(granted.ID)
-	}
-	grant()
-	go func() {
-		for range time.Tick(time.Second) {
-			grant()
-		}
-	}()
-}
-
 // Adds one to the number in the key. etcd has no such operation, so a transaction is tried until nobody has written in between.
-// Only a new key gets the lease.
-func (m member) add(ctx context.Context, key []byte, lease int64) error {
+func (m member) add(ctx context.Context, key []byte) error {
 	get := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestRange{RequestRange: &etcdserverpb.RangeRequest{Key: key}}}
 	found, err := m.kv.Range(ctx, get.GetRequestRange())
 	for err == nil {
-		number, revision, held := 0, int64(0), lease
+		number, revision := 0, int64(0)
 		if len(found.Kvs) > 0 {
-			revision, held = found.Kvs[0].ModRevision, found.Kvs[0].Lease
+			revision = found.Kvs[0].ModRevision
 			if number, err = strconv.Atoi(string(found.Kvs[0].Value)); err != nil {
 				break
 			}
 		}
 		unchanged := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_MOD, TargetUnion: &etcdserverpb.Compare_ModRevision{ModRevision: revision}}
-		put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: []byte(strconv.Itoa(number + 1)), Lease: held}}}
+		put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: []byte(strconv.Itoa(number + 1))}}}
 		var answer *etcdserverpb.TxnResponse
 		answer, err = m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{unchanged}, Success: []*etcdserverpb.RequestOp{put}, Failure: []*etcdserverpb.RequestOp{get}})
 		if err != nil || answer.Succeeded {

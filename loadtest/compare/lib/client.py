@@ -11,7 +11,9 @@ from generators import answer_of, tell
 from machine import ended, run_client, start_client
 from report import progress
 
-JAVA = ("java", "-Xms512m", "-Xmx512m")
+# The time of a compiler thread that has ended could not be told from that of the calls.
+LASTING_COMPILERS = "-XX:-UseDynamicNumberOfCompilerThreads"
+JAVA = ("java", "-Xms512m", "-Xmx512m", LASTING_COMPILERS)
 GENERATORS = Path(__file__).resolve().parents[1] / "client"
 CLIENT_MODULE = Path("src/modules/client/src/main/java")
 CLIENT_SOURCES = Path(__file__).resolve().parents[3] / CLIENT_MODULE

@@ -21,13 +21,7 @@ TTL_SECONDS = 60
 WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
 WRK_ARGUMENTS["CREATE_EXPIRING"] = WRK_ARGUMENTS["CREATE"] + WRK_ARGUMENTS["EXPIRE"]
 WRK_ARGUMENTS["ADD"] = ["add=1"]
-# The conditional writes that have a TTL, in seconds. Inserts and counters expire during a run; keys that are compared must not.
-TTL_OPS = {"CREATE_TTL": 10, "CAS_TTL": TTL_SECONDS, "ADD_TTL": 10}
-PUTS.update(dict.fromkeys(TTL_OPS, 100))
-CREATES = ("CREATE", "CREATE_TTL")
-CAS_KEYS_OF_A_CALLER = 64
-ETCD_FLAGS = {"CREATE": ["-create"], "ADD": ["-add"], "CREATE_TTL": ["-create"], "CAS_TTL": ["-cas"], "ADD_TTL": ["-count"]}
-ETCD_FLAGS["ADD_TO_ONE"] = ETCD_FLAGS["ADD"]
+ETCD_FLAGS = {"CREATE": ["-create"], "ADD": ["-add"], "ADD_TO_ONE": ["-add"]}
 # The pages of spring/Shop.java.
 PUTS.update(LOGGED_IN=0, CACHE_HIT=0)
 WRK_ARGUMENTS.update(LOGGED_IN=["login=/me"], CACHE_HIT=["path=/products/"])
@@ -95,7 +89,7 @@ def etcd_command(subject, clients, value_bytes, prefix):
 def etcd_load(subject, load, seconds, seed):
     command = etcd_command(subject, load.connections, load.value_bytes, load.prefix)
     command += ["-keys", load.keys, "-puts", PUTS[load.op], "-seed", seed, "-seconds", seconds]
-    command += [*ETCD_FLAGS.get(load.op, []), "-ttl", TTL_OPS.get(load.op, 0)]
+    command += ETCD_FLAGS.get(load.op, [])
     return wrk_result(run_client(command, seconds + 60), load)
 
 
@@ -114,14 +108,8 @@ def answer_of(generator: Any) -> Any:
 
 def java_load(subject: Any, load: Load, seconds: int) -> dict[str, Any]:
     """Asks the generator that runs beside the subject."""
-    creates = load.op in CREATES
+    creates = load.op == "CREATE"
     keys = {"prefix": load.prefix, "keys": MOST_KEYS if creates else load.keys, "once": creates, "bytes": load.value_bytes}
-    if load.op in TTL_OPS:
-        keys["ttl"] = TTL_OPS[load.op]
-    if load.op == "CAS_TTL":
-        # The keys are created before the time runs.
-        tell(subject.generator, "closed", op=load.op, calls=load.connections, seconds=TTL_SECONDS, **{**keys, "once": True})
-        answer_of(subject.generator)
     tell(subject.generator, "closed", op=load.op, calls=load.connections, seconds=seconds, **keys)
     raw = answer_of(subject.generator)
     took = raw["microseconds"] / 1e6
@@ -137,14 +125,10 @@ def java_load(subject: Any, load: Load, seconds: int) -> dict[str, Any]:
 
 def timed(subject, load, seconds, seed):
     """A load of so many seconds, from the generator that speaks the store's protocol."""
-    if load.op in CREATES:
+    if load.op == "CREATE":
         load = dataclasses.replace(load, prefix=f"new{next(RUNS)}-")
-    if load.op == "CAS_TTL":
-        load = dataclasses.replace(load, prefix=f"cas{next(RUNS)}-", keys=CAS_KEYS_OF_A_CALLER * load.connections)
     if load.op == "ADD_TO_ONE":
         load = dataclasses.replace(load, prefix="busy-", keys=1)
-    if load.op == "ADD_TTL":
-        load = dataclasses.replace(load, prefix="count-")
     if subject.load == "java":
         return java_load(subject, load, seconds)
     return (etcd_load if subject.load == "etcd" else wrk)(subject, load, seconds, seed)

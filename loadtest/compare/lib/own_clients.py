@@ -1,6 +1,7 @@
 """Three nodes of Kvorum, etcd and Cassandra, each loaded by its own client. In turns, with ratios."""
 
 import contextlib
+import itertools
 import statistics
 import time
 from collections.abc import Iterator
@@ -8,9 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from cassandra import Cassandra3
-from client import CLIENT_MODULE, CLIENT_SOURCES, compile_client, java_client, running
+from client import CLIENT_MODULE, CLIENT_SOURCES, LASTING_COMPILERS, compile_client, java_client, running
 from fill import fill
-from generators import TTL_OPS
 from machine import Failure, Window
 from measure import load_of, measure_once, median
 from report import progress, table
@@ -41,12 +41,12 @@ class KvorumQuotas3(Kvorum3):
 
 # The ratios are those of the first to each of the others.
 SUBJECTS = (Kvorum3, KvorumDisk3, KvorumQuotas3, Etcd3, Cassandra3)
-OPS = ("PUT", "GET", "CREATE", "ADD_TO_ONE", *TTL_OPS)
-# Cassandra has only the first group. Keys with a TTL come last, because their purge would take processor time from the others.
-GROUPS = (("PUT", "GET", "CREATE"), ("ADD_TO_ONE",), tuple(TTL_OPS))
+OPS = ("PUT", "GET", "CREATE", "ADD_TO_ONE")
+# Cassandra has only the first group.
+GROUPS = (("PUT", "GET", "CREATE"), ("ADD_TO_ONE",))
 CALLS = 64
 # As much as a Cassandra node has. The conditional inserts of a run are millions of keys.
-JAVA_OPTS = ["-Xmx3g"]
+JAVA_OPTS = ["-Xmx3g", LASTING_COMPILERS]
 # Servers are idle when together they take less than this share of a core. Those that never are get no more than some seconds.
 IDLE_CPU = 0.15
 IDLE_PROBE_SECONDS = 0.5
@@ -67,7 +67,7 @@ def run(context: Any) -> None:
             able = [subject for subject in subjects if ops and not (isinstance(subject, Cassandra3) and ops[0] not in GROUPS[0])]
             for subject in able:
                 settle(subject, tuple(ops), options)
-            for op, number in order_of(ops, options.rounds):
+            for op, number in itertools.product(ops, range(options.rounds)):
                 for subject, figures in zip(able, one_round(able, op, number, options), strict=True):
                     cells.setdefault((op, subject.name), {"subject": subject.name, "op": op, "rounds": []})["rounds"].append(figures)
                 context.save({"cells": list(cells.values())})
@@ -86,13 +86,6 @@ def client_of(store: Any) -> tuple[Path, Path]:
         progress(f"{store.name}: with the client in {sources}")
         return store.jar, sources
     return store.options.jar, CLIENT_SOURCES
-
-
-def order_of(ops: list[str], rounds: int) -> list[tuple[str, int]]:
-    """Operations with a TTL alternate, so that each runs while the keys of earlier rounds are purged."""
-    if set(ops) <= set(TTL_OPS):
-        return [(op, number) for number in range(rounds) for op in ops]
-    return [(op, number) for op in ops for number in range(rounds)]
 
 
 @contextlib.contextmanager

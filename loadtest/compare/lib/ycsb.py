@@ -4,6 +4,7 @@ import contextlib
 from collections.abc import Iterator
 from typing import Any
 
+from client import LASTING_COMPILERS
 from machine import Failure
 from own_clients import KvorumDisk3, await_idle, baseline
 from report import progress
@@ -17,9 +18,7 @@ SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3)
 # There are many rows, so their rounds are shorter than those of other modes.
 DEFAULTS = {"subjects": [Kvorum3.name, Etcd3.name], "keys": 10_000, "seconds": 3, "warmup": 1}
 QUICK = {"keys": 200, "seconds": 0.3}
-JAVA_OPTS = ["-Xmx2g"]
-# Of nodes and clients. The time of a compiler thread that has ended could not be told from that of the calls.
-FLAGS = ["-XX:-UseDynamicNumberOfCompilerThreads"]
+JAVA_OPTS = ["-Xmx2g", LASTING_COMPILERS]
 # In a quick run the optimizing compilers would only take time from the calls.
 QUICK_FLAGS = ["-XX:TieredStopAtLevel=1"]
 # Without these a profile blames the nearest safepoint.
@@ -31,7 +30,7 @@ FIRST_ROW_SETTLES = 6
 def run(context: Any) -> None:
     options = context.options
     rows = matching(options.only)
-    flags = [*FLAGS, *(QUICK_FLAGS if options.quick else []), *(PROFILE_FLAGS if options.profile else [])]
+    flags = [*(QUICK_FLAGS if options.quick else []), *(PROFILE_FLAGS if options.profile else [])]
     results: list[dict[str, Any]] = []
     with context.started_together(kinds_of(options, flags), java_opts=JAVA_OPTS) as subjects, contextlib.ExitStack() as clients:
         stores = [clients.enter_context(loaded(subject, flags)) for subject in subjects]
