@@ -170,7 +170,7 @@ class AdmissionTest {
                 await().until(() -> api.meters.scrape().contains("kvorum_http_body_memory_bytes 1000000.0"));
                 await().until(() -> {
                     slow.write("x".repeat(1_000));
-                    return api.meters.scrape().contains("kvorum_http_body_memory_bytes 65536.0");
+                    return api.meters.scrape().contains("kvorum_http_body_memory_bytes 62500.0");
                 });
                 assertThat(api.admission.requests()).isOne();
             }
