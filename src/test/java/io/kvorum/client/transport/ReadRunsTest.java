@@ -76,12 +76,14 @@ class ReadRunsTest {
     }
 
     private JsonObject result(String node, String key) {
-        nodeOfKey.put(key, node);
+        // On a slow machine, a hedge may bring the key to a second node.
+        nodeOfKey.putIfAbsent(key, node);
         return JsonObject.of("key", key, "value", "v", "replicas", JsonObject.of("strict", strict));
     }
 
     /** The node that each call reached. All calls are made in one turn of the one event loop, so none has ended before the last. */
     private List<String> nodesAtOnce(List<String> keys, Function<String, Future<?>> call) {
+        nodeOfKey.clear();
         Promise<Void> ended = Promise.promise();
         vertx.runOnContext(now -> Future.all(keys.stream().<Future<?>>map(call).toList())
                 .<Void>mapEmpty()
