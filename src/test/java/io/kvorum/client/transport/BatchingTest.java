@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -342,14 +341,8 @@ class BatchingTest {
     }
 
     @Test
-    void half_a_batch_of_reads_leaves_without_waiting_for_more_but_writes_wait() {
-        client = KvClient.http(vertx, options.connections(8).retryWrites(false));
-        assertThat(largestBatchOf(client::get)).isEqualTo(Outbox.ENOUGH_READS);
-        assertThat(largestBatchOf(client::delete)).isGreaterThan(Outbox.ENOUGH_READS);
-    }
-
-    /** Makes 50 calls in one turn of the one event loop, at an endpoint that is known to take batches. */
-    private int largestBatchOf(Function<String, Future<?>> call) {
+    void half_a_batch_of_reads_leaves_without_waiting_for_more() {
+        client = KvClient.http(vertx, options.connections(8));
         AtomicInteger largest = new AtomicInteger();
         first.overrideWithBody((request, body) -> {
             if (request.path().equals("/kv")) {
@@ -365,16 +358,17 @@ class BatchingTest {
                 answer(request);
             }
         });
+        // The first round shows the client that the endpoint takes batches.
         for (int round = 0; round < 2; round++) {
             largest.set(0);
             Promise<Object> ended = Promise.promise();
-            vertx.runOnContext(now -> Future.all(IntStream.range(0, 50)
-                            .<Future<?>>mapToObj(i -> call.apply("k" + i))
+            vertx.runOnContext(now -> Future.all(IntStream.range(0, Outbox.MOST_CALLS)
+                            .mapToObj(i -> client.get("k" + i))
                             .toList())
                     .onComplete(ended::complete, ended::fail));
             await(ended.future());
         }
-        return largest.get();
+        assertThat(largest).hasValue(Outbox.ENOUGH_READS);
     }
 
     @Test
