@@ -78,8 +78,10 @@ class LevelNodesTest extends NodesTest {
         nodes.with("cluster.maxLevel=1").start(2);
         NodeBus bus = new NodeBus(new VertxBus(nodes.vertx("node1")), "node1");
         long deadline = System.nanoTime() + PATIENCE.toNanos();
+        Read read = new Read(new ReadRequest("k", YoungOption.said(), deadline));
 
-        assertRefused(bus.ask(new Read(new ReadRequest("k", YoungOption.said(), deadline)), PATIENCE.toMillis()));
+        // A node can be ready before it has heard the other's level.
+        await().atMost(PATIENCE).untilAsserted(() -> assertRefused(bus.ask(read, PATIENCE.toMillis())));
         assertRefused(bus.ask(
                 new Write(new WriteRequest("k", Value.text("v"), YoungOption.said(), deadline, false)),
                 PATIENCE.toMillis()));
