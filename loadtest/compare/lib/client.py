@@ -11,9 +11,8 @@ from generators import answer_of, tell
 from machine import ended, run_client, start_client
 from report import progress
 
-# The time of a compiler thread that has ended could not be told from that of the calls.
-LASTING_COMPILERS = "-XX:-UseDynamicNumberOfCompilerThreads"
-JAVA = ("java", "-Xms512m", "-Xmx512m", LASTING_COMPILERS)
+# The time of a compiler thread that has ended could not be told from that of the calls. Nodes keep both of theirs anyway.
+JAVA = ("java", "-Xms512m", "-Xmx512m", "-XX:-UseDynamicNumberOfCompilerThreads")
 GENERATORS = Path(__file__).resolve().parents[1] / "client"
 CLIENT_MODULE = Path("src/modules/client/src/main/java")
 CLIENT_SOURCES = Path(__file__).resolve().parents[3] / CLIENT_MODULE

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from cassandra import Cassandra3
-from client import CLIENT_MODULE, CLIENT_SOURCES, LASTING_COMPILERS, compile_client, java_client, running
+from client import CLIENT_MODULE, CLIENT_SOURCES, compile_client, java_client, running
 from fill import fill
 from machine import Failure, Window
 from measure import load_of, measure_once, median
@@ -46,7 +46,7 @@ OPS = ("PUT", "GET", "CREATE", "ADD_TO_ONE")
 GROUPS = (("PUT", "GET", "CREATE"), ("ADD_TO_ONE",))
 CALLS = 64
 # As much as a Cassandra node has. The conditional inserts of a run are millions of keys.
-JAVA_OPTS = ["-Xmx3g", LASTING_COMPILERS]
+JAVA_OPTS = ["-Xmx3g"]
 # Servers are idle when together they take less than this share of a core. Those that never are get no more than some seconds.
 IDLE_CPU = 0.15
 IDLE_PROBE_SECONDS = 0.5

@@ -4,7 +4,6 @@ import contextlib
 from collections.abc import Iterator
 from typing import Any
 
-from client import LASTING_COMPILERS
 from machine import Failure
 from own_clients import KvorumDisk3, await_idle, baseline
 from report import progress
@@ -18,7 +17,7 @@ SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3)
 # There are many rows, so their rounds are shorter than those of other modes.
 DEFAULTS = {"subjects": [Kvorum3.name, Etcd3.name], "keys": 10_000, "seconds": 3, "warmup": 1}
 QUICK = {"keys": 200, "seconds": 0.3}
-JAVA_OPTS = ["-Xmx2g", LASTING_COMPILERS]
+JAVA_OPTS = ["-Xmx2g"]
 # In a quick run the optimizing compilers would only take time from the calls.
 QUICK_FLAGS = ["-XX:TieredStopAtLevel=1"]
 # Without these a profile blames the nearest safepoint.
