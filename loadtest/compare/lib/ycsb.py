@@ -1,6 +1,7 @@
 """YCSB A to F, real values, single callers and expiring keys: three nodes of Kvorum and of etcd, each by its own client."""
 
 import contextlib
+import functools
 from collections.abc import Iterator
 from typing import Any
 
@@ -65,7 +66,7 @@ def prepare(store: Loaded, rows: list[Row], options: Any) -> None:
     progress(f"{store.name}: writing the keys")
     # The first recording of a JVM discards compiled code too, so it comes before the warm-up.
     with profiled([store], "start", options):
-        for row in rows:
+        for row in (each for measured in rows for each in measured.warm_ups()):
             store.prepare(row, options.keys)
             if not options.quick and not row.alone:
                 store.run(row, options.warmup)
@@ -91,10 +92,15 @@ def in_turns(stores: list[Loaded], row: Row, settle_seconds: int, options: Any) 
 
 
 def warm_up(store: Loaded, row: Row, most_seconds: int, options: Any) -> list[dict[str, Any]]:
-    progress(f"{store.name}: warming up for {row.name}, for at most {most_seconds} s")
     rounds: list[dict[str, Any]] = []
+
+    def run_slice(load: Row) -> None:
+        rounds.append(store.run(load, options.warmup))
+
     with compilers_first(store.processes):
-        until_compilers_rest(store.name, store.processes, lambda: rounds.append(store.run(row, options.warmup)), most_seconds)
+        for load in row.warm_ups():
+            progress(f"{store.name}: warming up with {load.name}, for at most {most_seconds} s")
+            until_compilers_rest(store.name, store.processes, functools.partial(run_slice, load), most_seconds)
     return rounds
 
 

@@ -24,6 +24,11 @@ class Row:
     def keys(self, most: int) -> int:
         return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
 
+    def warm_ups(self) -> list["Row"]:
+        """One caller would need many minutes to make code hot, so many callers go first."""
+        many = dataclasses.replace(self, name=f"{self.name}-many", callers=CALLERS)
+        return [many, self] if self.callers == 1 else [self]
+
 
 def core(name: str, table: str, **properties: object) -> Row:
     """A workload that inserts or compares has a table of its own, because it changes what the others would find."""

@@ -44,7 +44,7 @@ final class Workloads {
                 Duration ttl = Duration.ofSeconds(number(arguments, "ttl"));
                 yield round -> round.closedLoop(callers, () -> new CompareAndSets(store, ttl)).run();
             }
-            case "watch" -> this::watch;
+            case "watch" -> round -> watch(round, callers);
             case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
             default -> throw new IllegalArgumentException("unknown workload: " + arguments);
         };
@@ -55,10 +55,10 @@ final class Workloads {
     }
 
     /** The watch ends with the round, so that it costs other workloads nothing. */
-    private Round watch(Round round) throws Exception {
-        WatchedWrites writes = new WatchedWrites(store);
+    private Round watch(Round round, int callers) throws Exception {
+        WatchedWrites writes = new WatchedWrites(store, callers);
         try (AutoCloseable watch = second.watch(WatchedWrites.PREFIX, writes::hear)) {
-            return round.closedLoop(1, () -> writes).run();
+            return round.closedLoop(callers, writes::caller).run();
         }
     }
 
