@@ -151,7 +151,15 @@ public final class RequestOptions {
 
     @Override
     public boolean equals(Object o) {
-        return o instanceof RequestOptions other && asMap().equals(other.asMap());
+        if (!(o instanceof RequestOptions other) || said.length != other.said.length) {
+            return false;
+        }
+        for (int i = 0; i < said.length; i += 2) {
+            if (!said[i + 1].equals(other.get((RequestField<?>) said[i]))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

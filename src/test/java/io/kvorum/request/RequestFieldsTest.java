@@ -45,6 +45,16 @@ class RequestFieldsTest {
     }
 
     @Test
+    void options_differ_by_a_value_by_a_field_and_by_one_more() {
+        RequestOptions options = RequestOptions.NONE.with(RequestFields.TIMEOUT, 5L);
+
+        assertThat(options)
+                .isNotEqualTo(options.with(RequestFields.TIMEOUT, 7L))
+                .isNotEqualTo(RequestOptions.NONE.with(RequestFields.WAIT, 5L))
+                .isNotEqualTo(options.with(RequestFields.WAIT, 5L));
+    }
+
+    @Test
     void a_request_needs_the_level_of_its_youngest_option() {
         RequestOptions released = RequestOptions.NONE.with(RequestFields.RETURN_BODY, true);
 

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -342,6 +343,15 @@ class BatchingTest {
 
     @Test
     void half_a_batch_of_reads_leaves_without_waiting_for_more() {
+        assertThat(largestBatchOfABurst(key -> client.get(key))).isEqualTo(Outbox.ENOUGH_READS);
+    }
+
+    @Test
+    void writes_gather_beyond_half_a_batch() {
+        assertThat(largestBatchOfABurst(key -> client.put(key, "v"))).isGreaterThan(Outbox.ENOUGH_READS);
+    }
+
+    private int largestBatchOfABurst(Function<String, Future<?>> call) {
         client = KvClient.http(vertx, options.connections(8));
         AtomicInteger largest = new AtomicInteger();
         first.overrideWithBody((request, body) -> {
@@ -363,12 +373,12 @@ class BatchingTest {
             largest.set(0);
             Promise<Object> ended = Promise.promise();
             vertx.runOnContext(now -> Future.all(IntStream.range(0, Outbox.MOST_CALLS)
-                            .mapToObj(i -> client.get("k" + i))
+                            .mapToObj(i -> call.apply("k" + i))
                             .toList())
                     .onComplete(ended::complete, ended::fail));
             await(ended.future());
         }
-        assertThat(largest).hasValue(Outbox.ENOUGH_READS);
+        return largest.get();
     }
 
     @Test
