@@ -45,8 +45,8 @@ final class Arguments {
                         Exit.USAGE,
                         "usage",
                         "Argument " + (i + 1)
-                                + " is not valid UTF-8. Keys must be UTF-8; pass a binary value in a file (@file)"
-                                + " or on standard input (-)");
+                                + " is not valid UTF-8. Keys must be UTF-8. To pass a binary value, use \"@FILE\" to"
+                                + " read a file or \"-\" to read standard input");
             }
         }
     }

@@ -258,15 +258,15 @@ public final class Main {
 
     @Command(
             name = "kvorum",
-            description = "Kvorum is a leaderless, durable, distributed key-value store. This program runs a node, and"
-                    + " is also its command-line client.",
+            description = "Kvorum is a leaderless, durable, distributed key-value store. This program is both the"
+                    + " server and the command-line client.",
             exitCodeList = {
-                "0:done",
+                "0:success",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
                 "3:the key, member or account does not exist",
                 "4:conflict: a condition failed, or the cluster's state does not allow the request",
-                "5:unavailable, or the outcome of a write is unknown"
+                "5:the cluster is unavailable, or the outcome of a write is unknown"
             },
             footer = {
                 "%nEach command's help describes its own exit statuses.",

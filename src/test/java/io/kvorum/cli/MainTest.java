@@ -68,7 +68,7 @@ class MainTest extends CliTest {
 
     @Test
     void a_command_names_no_exit_status_that_it_cannot_have() {
-        assertThat(run("get", "--help").out()).contains("3   the key has no value");
+        assertThat(run("get", "--help").out()).contains("3   the key does not exist");
         assertThat(run("put", "--help").out()).doesNotContain("  3   ");
         assertThat(run("version", "--help").out()).doesNotContain("  3   ", "  4   ", "  5   ");
     }

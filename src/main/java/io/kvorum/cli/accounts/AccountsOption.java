@@ -29,11 +29,14 @@ final class AccountsOption {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "The accounts file (default: env " + VARIABLE
+            description = "Accounts file to use (default: env " + VARIABLE
                     + ", then access.accountsFile from --conf, then " + DEFAULT + ").")
     private String file;
 
-    @Option(names = "--conf", paramLabel = "FILE", description = "A node's configuration file (env KVORUM_CONF).")
+    @Option(
+            names = "--conf",
+            paramLabel = "FILE",
+            description = "Node configuration file to read access.accountsFile from (env KVORUM_CONF).")
     private String conf;
 
     NamedFile find(Console console) {
@@ -57,7 +60,7 @@ final class AccountsOption {
             throw new CliException(
                     Exit.USAGE,
                     "usage",
-                    e.getMessage() + "; fix the configuration, or specify the accounts file with --file");
+                    e.getMessage() + ". Fix the configuration, or specify the accounts file with --file");
         }
     }
 
@@ -65,7 +68,8 @@ final class AccountsOption {
     static Accounts read(NamedFile file) {
         if (Files.notExists(file.path())) {
             throw file.unusable(
-                    "there is no such file; specify another with --file, or create it with kvorum token create");
+                    "there is no such file. Specify another file with --file, or run \"kvorum token create\" to create"
+                            + " it");
         }
         String text = file.read();
         try {
@@ -77,7 +81,7 @@ final class AccountsOption {
 
     /** Adds or replaces one account, which is chosen while no other command can change the file. */
     static void change(NamedFile file, Console console, Function<Accounts, Account> choice) {
-        FileFailures.named("Changing", file.path().toString(), () -> {
+        FileFailures.named("Updating", file.path().toString(), () -> {
             try (FileReplacement replacement = FileReplacement.locked(file.path(), PATIENCE)) {
                 Accounts before = Files.notExists(file.path()) ? Accounts.NONE : read(file);
                 replacement.commit(AccountsCodec.encode(before.withSuccessor(choice.apply(before))));

@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
         name = "token",
         description = "Create, list and revoke accounts in the accounts file.",
         exitCodeList = {
-            "0:done",
+            "0:success",
             ExitStatusHelp.ACCOUNTS_FILE,
             ExitStatusHelp.USAGE,
-            "3:no account has this name",
+            "3:the account does not exist",
             "4:the account already exists"
         },
         footer = {
@@ -122,16 +122,16 @@ public final class TokenCommand {
             name = "revoke",
             description = "Revoke an account. Safe to repeat.",
             exitCodeList = {
-                "0:the account is revoked in this file",
+                "0:the account is marked as revoked in the accounts file",
                 ExitStatusHelp.ACCOUNTS_FILE,
                 ExitStatusHelp.USAGE,
-                "3:no account has this name"
+                "3:the account does not exist"
             },
             footer = {"%nExample:", "  kvorum token revoke shop"})
     public static final class Revoke implements Runnable {
         private final Console console;
 
-        @Parameters(paramLabel = "NAME", description = "The account's name, not its token.")
+        @Parameters(paramLabel = "NAME", description = "Name of the account to revoke (not its token).")
         private String name;
 
         @Mixin
@@ -151,13 +151,14 @@ public final class TokenCommand {
                             Exit.NOT_FOUND,
                             "no_such_account",
                             "There is no account \"" + name + "\" in " + file.path()
-                                    + "; kvorum token list shows the names");
+                                    + ". Run \"kvorum token list\" to see the account names");
                 }
                 return account.revoked() ? account : account.revokedBy(AccountsOption.user(console));
             });
             console.println("revoked " + name);
             console.tell(
-                    "Copy " + file.path() + " to each node: a node accepts the account until it has the new file.");
+                    "Copy " + file.path() + " to each node. The account remains valid on a node until that node has"
+                            + " the updated file.");
         }
     }
 }

@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "create",
-        description = "Create an account and print its token once. The file stores only the token's hash.",
+        description = "Create an account and print its token. The token is shown only once; the accounts file stores"
+                + " only its hash.",
         exitCodeList = {
             "0:the account was added to the file",
             ExitStatusHelp.ACCOUNTS_FILE,
@@ -72,29 +73,32 @@ public final class TokenCreateCommand implements Runnable {
     @Option(names = "--monitor", description = "Allow viewing health, members and metrics.")
     private boolean monitor;
 
-    @Option(names = "--admin", description = "Allow membership changes; includes --monitor, but no access to keys.")
+    @Option(
+            names = "--admin",
+            description = "Allow membership changes. Implies --monitor, but grants no access to keys.")
     private boolean admin;
 
-    @Option(names = "--all", description = "Allow everything.")
+    @Option(names = "--all", description = "Grant all permissions.")
     private boolean all;
 
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "When the account expires: 1h30m, 90d, 2030-12-24 or 2030-12-24T20:15:00Z (default never).")
+            description = "When the account expires, as a duration (90d), date (2030-12-24) or timestamp"
+                    + " (2030-12-24T20:15:00Z). By default it never expires.")
     private String expires = "never";
 
     @Option(
             names = "--common-name",
             paramLabel = "CN",
-            description = "Authenticate by a client certificate with this common name, instead of a token.")
+            description = "Authenticate with a client certificate that has this common name, instead of a token.")
     private String commonName;
 
     @Option(
             names = "--jwt-subject",
             paramLabel = "SUB",
-            description = "Authenticate by a JWT with this sub claim from the nodes' identity provider,"
-                    + " instead of a token.")
+            description = "Authenticate with a JWT that has this \"sub\" claim, instead of a token. The JWT must come"
+                    + " from the identity provider that the nodes trust.")
     private String jwtSubject;
 
     @Mixin
@@ -117,8 +121,8 @@ public final class TokenCreateCommand implements Runnable {
                 throw new CliException(
                         Exit.CONFLICT,
                         "account_exists",
-                        "The account " + name + " already exists in " + file.path()
-                                + "; choose another name, or revoke it first: kvorum token revoke " + name);
+                        "The account \"" + name + "\" already exists in " + file.path()
+                                + ". Choose another name, or first run \"kvorum token revoke " + name + "\"");
             }
             requireFreeSubject(before, account);
             return account;
@@ -136,22 +140,22 @@ public final class TokenCreateCommand implements Runnable {
             throw new CliException(
                     Exit.CONFLICT,
                     "account_exists",
-                    "The account " + other.name()
-                            + " already has this subject; to change its permissions, revoke it and create it again"
-                            + " under that name");
+                    "The account \"" + other.name()
+                            + "\" already uses this JWT subject. To change its permissions, revoke the account and"
+                            + " create it again under the same name");
         }
     }
 
     private Account account(String token, long now) {
         if (commonName != null && jwtSubject != null) {
-            throw usage("Specify --common-name or --jwt-subject, not both; create one account for each");
+            throw usage("Specify --common-name or --jwt-subject, not both. To use both methods, create two accounts");
         }
         if (jwtSubject != null && (jwtSubject.isBlank() || jwtSubject.endsWith("*"))) {
-            throw usage("--jwt-subject must be an exact sub claim, such as system:serviceaccount:shop:cart,"
+            throw usage("--jwt-subject must be an exact \"sub\" claim, such as system:serviceaccount:shop:cart,"
                     + " not a pattern");
         }
         if (commonName != null && (commonName.isBlank() || commonName.matches("(?i)/?CN *=.*"))) {
-            throw usage("--common-name must be the bare name, such as shop for the subject CN=shop");
+            throw usage("--common-name must be the bare name. For the subject \"CN=shop\", use \"shop\"");
         }
         try {
             return new Account(
@@ -173,12 +177,12 @@ public final class TokenCreateCommand implements Runnable {
                 .filter(prefix -> prefix.endsWith("*"))
                 .findFirst()
                 .ifPresent(pattern -> {
-                    throw usage("Permissions take a key prefix, not a pattern: use \""
+                    throw usage("--read and --write take a key prefix, not a pattern: use \""
                             + pattern.replaceFirst("\\*+$", "") + "\" instead of \"" + pattern + "\"");
                 });
         Rights named = new Rights(read, write, monitor, admin);
         if (all && !(read.isEmpty() && write.isEmpty())) {
-            throw usage("--all covers all keys, and cannot be combined with --read or --write");
+            throw usage("--all already grants access to all keys, and cannot be combined with --read or --write");
         }
         if (!all && named.equals(Rights.NONE)) {
             throw usage("The account would have no permissions; specify --read PREFIX, --write PREFIX,"
@@ -204,17 +208,17 @@ public final class TokenCreateCommand implements Runnable {
                             ? Instant.parse(text)
                             : LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC);
         } catch (KvorumException | DateTimeException e) {
-            throw usage("--expires must be a duration from 1s to 36500d, a date like 2030-12-24, a timestamp"
-                    + " like 2030-12-24T20:15:00Z, or never, found \"" + expires + "\"");
+            throw usage("--expires must be a duration between 1s and 36500d, a date like 2030-12-24, a timestamp"
+                    + " like 2030-12-24T20:15:00Z, or \"never\", got \"" + expires + "\"");
         }
         if (!end.isAfter(Instant.ofEpochMilli(now))) {
-            throw usage("--expires must be in the future, found " + end);
+            throw usage("--expires must be in the future, got " + end);
         }
         return end;
     }
 
     private void explain(Account account, Path file, boolean isFirst) {
-        console.tell("Created " + name
+        console.tell("Created account " + name
                 + (account.expires() == null
                         ? ", which never expires. "
                         : ", which expires at " + account.expires() + ". ")
@@ -229,17 +233,18 @@ public final class TokenCreateCommand implements Runnable {
                 + (isFirst
                         ? ", make it readable by the node's user, and start the node with --set"
                                 + " access.accountsFile=" + file.toAbsolutePath()
-                        : ". Nodes that already use it as access.accountsFile need no restart."));
+                        : ". Nodes that already use this file as access.accountsFile reload it without a restart."));
     }
 
     private String howToLogIn() {
         if (jwtSubject != null) {
-            return "It has no token; clients pass their JWT with --token-file. All nodes need jwt.keysFile, and"
-                    + " version 0.3.0 or later: older ones reject the whole file.";
+            return "The account has no token; clients pass their JWT with --token-file. Every node must have"
+                    + " jwt.keysFile set and run version 0.3.0 or later, because older versions would reject the"
+                    + " entire accounts file.";
         }
         return commonName == null
                 ? "The token is shown only once; clients pass it with KVORUM_TOKEN or --token-file."
-                : "It has no token; clients pass their certificate with --cert and --key.";
+                : "The account has no token; clients pass their certificate with --cert and --key.";
     }
 
     private ParameterException usage(String sentence) {

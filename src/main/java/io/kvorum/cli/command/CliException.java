@@ -25,7 +25,8 @@ public final class CliException extends RuntimeException {
         return new CliException(
                 Exit.NOT_FOUND,
                 "incomplete",
-                what + ": some keys had too few replicas, so they may be missing, stale or already deleted");
+                what + ". Too few replicas responded for some keys, so keys may be missing or stale, and deleted keys"
+                        + " may be included");
     }
 
     public int exitStatus() {

@@ -110,7 +110,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     private static RuntimeException named(UnavailableException e, KvClientOptions options) {
         return e.status() == 0 && e.getCause() == null && options.endpoints().size() == 1
                 ? new CliException(
-                        Exit.UNAVAILABLE, e.codeText(), e.detail() + "; use --server host:port to try another node")
+                        Exit.UNAVAILABLE, e.codeText(), e.detail() + ". Use --server host:port to try another node")
                 : e;
     }
 
@@ -132,7 +132,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         try {
             return etag == null ? options : ifMatch.apply(options, etag);
         } catch (IllegalArgumentException e) {
-            throw usage("--if-match must be an ETag from get -o etag, found \"" + etag + "\"");
+            throw usage("--if-match must be an ETag as printed by \"kvorum get -o etag\", got \"" + etag + "\"");
         }
     }
 

@@ -12,28 +12,34 @@ import picocli.CommandLine.Option;
 /** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
 public final class CredentialOptions {
     public static final String TOKEN_VARIABLE = "KVORUM_TOKEN";
-    static final String HOW_TO_PASS = "Pass a token with --token-file FILE or in the variable " + TOKEN_VARIABLE;
+    static final String HOW_TO_PASS = "Pass a token with --token-file FILE or in the environment variable "
+            + TOKEN_VARIABLE;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "CA certificates to trust, in PEM; implies https (env KVORUM_CACERT).")
+            description = "PEM file of CA certificates to trust; implies HTTPS (env KVORUM_CACERT).")
     private String authorities;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate, in PEM (env KVORUM_CERT).")
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "PEM file with the client certificate (env KVORUM_CERT).")
     private String certificate;
 
     @Option(
             names = "--cert-key",
             paramLabel = "FILE",
-            description = "Client private key, in PEM; with --cert, --key also works (env KVORUM_KEY).")
+            description = "PEM file with the client's private key (env KVORUM_KEY). When --cert is given, --key is an"
+                    + " alias for this option.")
     private String key;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
             description =
-                    "File containing the token (env KVORUM_TOKEN_FILE, or the token itself in " + TOKEN_VARIABLE + ").")
+                    "File containing the token (env KVORUM_TOKEN_FILE). Alternatively, set " + TOKEN_VARIABLE
+                            + " to the token itself.")
     private String tokenFile;
 
     /**
@@ -78,7 +84,7 @@ public final class CredentialOptions {
         }
         if (!token.isBlank()) {
             throw new IllegalArgumentException(
-                    "Both " + TOKEN_VARIABLE + " and " + file.name() + " are set; unset one");
+                    "Both " + TOKEN_VARIABLE + " and " + file.name() + " are set; unset one of them");
         }
         KvClientOptions readOnce = withToken(options, file.name(), file.read());
         // A pipe can be read only once. A file is followed, because a lock may be held for longer than a JWT lives.

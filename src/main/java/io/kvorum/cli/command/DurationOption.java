@@ -21,14 +21,14 @@ public final class DurationOption {
      * @throws ParameterException when the text is no duration
      */
     public static Duration read(CommandLine command, String option, String text, TimeUnit bare) {
-        String found = ", found \"" + text + "\"";
+        String got = ", got \"" + text + "\"";
         long millis = DurationText.millis(text, bare)
                 .orElseThrow(() -> new ParameterException(
                         command,
                         option + " must be " + DurationText.EXAMPLES + ", or a number of "
-                                + bare.name().toLowerCase(Locale.ROOT) + found));
+                                + bare.name().toLowerCase(Locale.ROOT) + got));
         if (millis > LONGEST.toMillis()) {
-            throw new ParameterException(command, option + " must be at most " + LONGEST.toDays() + "d" + found);
+            throw new ParameterException(command, option + " must be at most " + LONGEST.toDays() + "d" + got);
         }
         return Duration.ofMillis(millis);
     }

@@ -27,13 +27,14 @@ public final class Failures {
         if (Slips.passesSecret(args)) {
             // The parser's own message would repeat the secret.
             console.error(
-                    "Unknown option. No option takes a secret, because other users can see command" + " lines. "
+                    "Unknown option. Secrets cannot be passed on the command line, where other users could see them. "
                             + CredentialOptions.HOW_TO_PASS,
                     "usage");
             return Exit.USAGE;
         }
         String hint = e instanceof UnmatchedArgumentException unmatched ? Slips.hint(unmatched) : "";
-        console.error(e.getMessage() + "; see " + command + " --help" + hint, "usage");
+        String problem = e.getMessage().replaceFirst("\\.$", "") + (hint.isEmpty() ? "." : hint);
+        console.error(problem + " See \"" + command + " --help\"", "usage");
         return Exit.USAGE;
     }
 

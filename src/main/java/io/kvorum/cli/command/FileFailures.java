@@ -33,7 +33,7 @@ public final class FileFailures {
         } catch (NoSuchFileException e) {
             throw failure(doing, file, "no such file or directory");
         } catch (NotDirectoryException e) {
-            throw failure(doing, file, "it is not a directory");
+            throw failure(doing, file, "not a directory");
         } catch (AccessDeniedException e) {
             throw failure(doing, file, "permission denied");
         } catch (InvalidPathException | IOException e) {

@@ -88,7 +88,7 @@ public final class FileReplacement implements AutoCloseable {
             path = path.resolveSibling(Files.readSymbolicLink(path));
         }
         if (Files.exists(path) && !Files.isRegularFile(path)) {
-            throw new IOException("it is not a regular file");
+            throw new IOException("not a regular file");
         }
         return path;
     }
@@ -104,8 +104,8 @@ public final class FileReplacement implements AutoCloseable {
             } catch (FileAlreadyExistsException taken) {
                 if (pauses == 0) {
                     throw new IOException(
-                            "another command is changing it. If none is running, remove the stale lock" + " file "
-                                    + next,
+                            "the file is locked by another command. If no other command is running, remove the stale"
+                                    + " lock file " + next,
                             taken);
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
@@ -164,8 +164,8 @@ public final class FileReplacement implements AutoCloseable {
         } catch (FileSystemException e) {
             if (isStrict) {
                 throw new IOException(
-                        "it would no longer belong to " + old.owner().getName() + ":"
-                                + old.group().getName() + "; run the command with sudo",
+                        "cannot preserve the file's owner and group (" + old.owner().getName() + ":"
+                                + old.group().getName() + "). Run the command with sudo",
                         e);
             }
             if (!view.readAttributes().group().equals(old.group())) {

@@ -10,12 +10,12 @@ import picocli.CommandLine.Spec;
 
 /** The key that a command is about: as it is, or as a list spells it. */
 public final class KeyArgument {
-    public static final String ENCODED = "Percent-encoded key, as printed by list; use instead of KEY.";
+    public static final String ENCODED = "Percent-encoded key, as printed by \"kvorum list\". Use this instead of KEY.";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, any text.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key (any UTF-8 text).")
     private String first;
 
     @Option(names = KeySpelling.OPTION, paramLabel = "ENCODED", description = ENCODED)

@@ -51,7 +51,7 @@ public final class Slips {
         // In "app.*" the dot may be the key's own; the shorter prefix finds the keys either way.
         String plain = prefix.substring(0, wildcard.start());
         return Optional.of("No key begins with \"" + prefix + "\". Prefixes are literal, not patterns"
-                + (plain.isEmpty() ? "; run kvorum list without a prefix to see all keys" : meant(plain)));
+                + (plain.isEmpty() ? "; run \"kvorum list\" without a prefix to see all keys" : meant(plain)));
     }
 
     /** Whether a flag is among the words by which other programs take a secret. */

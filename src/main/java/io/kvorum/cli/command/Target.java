@@ -24,15 +24,15 @@ public final class Target {
     @Option(
             names = "--server",
             paramLabel = "URL,...",
-            description = "Comma-separated nodes to try in order, as host:port or URL (env KVORUM_SERVER," + " default "
-                    + DEFAULT_SERVER + ").")
+            description = "Comma-separated list of nodes to try in order, each as host:port or a URL (env"
+                    + " KVORUM_SERVER, default " + DEFAULT_SERVER + ").")
     private String server;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "Timeout for the whole request, including failover: 2s, 1m30s, or a number of"
-                    + " milliseconds (default 5s).")
+            description = "Timeout for the whole request, including failover, such as 2s or 1m30s. A plain number"
+                    + " means milliseconds (default 5s).")
     private String timeout;
 
     @Option(
@@ -94,7 +94,7 @@ public final class Target {
         }
         Duration asked = DurationOption.read(command.commandLine(), "--timeout", timeout, TimeUnit.MILLISECONDS);
         if (asked.isZero() || asked.toMillis() > Integer.MAX_VALUE) {
-            throw usage("--timeout must be between 1 ms and 24d, found " + timeout);
+            throw usage("--timeout must be between 1ms and 24d, got " + timeout);
         }
         return asked;
     }

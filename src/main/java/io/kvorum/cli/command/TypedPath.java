@@ -47,7 +47,8 @@ public final class TypedPath {
         String text = of(typed).toString();
         if (!LOCALE.newEncoder().canEncode(text)) {
             throw new CliException(
-                    Exit.USAGE, "usage", "Java cannot open " + typed + " in this locale; set LC_ALL=C.UTF-8");
+                    Exit.USAGE, "usage", "Cannot open " + typed + " because the current locale cannot encode the path."
+                            + " Set LC_ALL=C.UTF-8");
         }
         return text;
     }

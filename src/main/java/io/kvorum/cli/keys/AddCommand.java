@@ -16,13 +16,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "add",
-        description = "Add to a number atomically, and print the sum.",
+        description = "Atomically add to a counter and print its new value.",
         exitCodeList = {
             "0:the amount was added",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:the sum would violate --min or --max or overflow 64 bits, the value is not an integer, or"
-                    + " the cluster does not support add",
+            "4:the result would violate --min or --max or overflow a 64-bit integer, the current value is not an"
+                    + " integer, or the cluster does not support this command",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
@@ -40,28 +40,28 @@ public final class AddCommand extends ClientCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "AMOUNT",
-            description = "An integer; negative to subtract (default 1).")
+            description = "Integer to add (default 1). Use a negative number to subtract.")
     private String second;
 
     @Option(
             names = "--min",
             paramLabel = "NUMBER",
-            description = "Add only if the sum is at least this; otherwise exit with 4.")
+            description = "Add only if the result is at least NUMBER; otherwise exit with status 4.")
     private String min;
 
     @Option(
             names = "--max",
             paramLabel = "NUMBER",
-            description = "Add only if the sum is at most this; otherwise exit with 4.")
+            description = "Add only if the result is at most NUMBER; otherwise exit with status 4.")
     private String max;
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "TTL if this add creates the key: 90s, 1h30m, 7d, PT30M.")
+            description = "TTL to set if this command creates the key, such as 90s, 1h30m, 7d or PT30M.")
     private String ttl;
 
-    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, one, quorum or all.")
+    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")
     private String w;
 
     @Mixin
@@ -88,6 +88,6 @@ public final class AddCommand extends ClientCommand {
         }
         return WholeNumber.signed(textOrNull)
                 .orElseThrow(
-                        () -> usage(name + " must be a 64-bit integer such as 5 or -1, found \"" + textOrNull + "\""));
+                        () -> usage(name + " must be a 64-bit integer such as 5 or -1, got \"" + textOrNull + "\""));
     }
 }

@@ -28,10 +28,10 @@ import picocli.CommandLine.Parameters;
         description = "Delete keys. Deleting a missing key is not an error.",
         exitCodeList = {
             "0:the keys were deleted, or did not exist",
-            "1:rejected by the node, or not confirmed at the prompt",
+            "1:the node rejected the request, or you declined the confirmation prompt",
             ExitStatusHelp.USAGE,
-            "4:--if-match failed, or the cluster does not support this yet",
-            "5:unavailable, or the outcome is unknown; some keys may have been deleted"
+            "4:the --if-match condition failed, or the cluster must be upgraded to support this request",
+            "5:the cluster is unavailable, or the outcome is unknown; some keys may have been deleted"
         },
         footer = {
             "%nExamples:",
@@ -43,10 +43,10 @@ import picocli.CommandLine.Parameters;
             "  kvorum delete -- -key-that-begins-with-a-dash"
         })
 public final class DeleteCommand extends ClientCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, any text.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key (any UTF-8 text).")
     private String first;
 
-    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "More keys.")
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Additional keys to delete.")
     private List<String> others = List.of();
 
     @Option(names = KeySpelling.OPTION, paramLabel = "ENCODED", description = KeyArgument.ENCODED)
@@ -64,16 +64,17 @@ public final class DeleteCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "Context from an earlier response, naming the versions to delete.")
+            description = "The \"context\" field of an earlier response, which identifies the versions to delete.")
     private String context;
 
     @Option(
             names = "--if-match",
             paramLabel = "ETAG",
-            description = "Delete only if the value has this ETag (see get -o etag); otherwise exit with 4.")
+            description = "Delete only if the value has this ETag (see \"kvorum get -o etag\"); otherwise exit with"
+                    + " status 4.")
     private String ifMatch;
 
-    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, one, quorum or all.")
+    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")
     private String w;
 
     @Mixin
@@ -108,7 +109,7 @@ public final class DeleteCommand extends ClientCommand {
     /** What a script forgot to fill in must not delete everything. */
     private void check(List<String> keys) {
         if ((keys.isEmpty() ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1) {
-            throw usage("Specify exactly one of: keys, --prefix or --all");
+            throw usage("Specify exactly one of KEY, --prefix or --all");
         }
         if (prefix != null && prefix.isEmpty()) {
             throw usage("--prefix is empty; use --all to delete all keys");
@@ -146,7 +147,7 @@ public final class DeleteCommand extends ClientCommand {
                 KeyPages.each(session, client, list, page -> {
                     deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
                     if (page.partial() && page.next() == null) {
-                        console().tell("warning: keys that this account may not read were not deleted");
+                        console().tell("warning: keys that this account has no permission to read were not deleted");
                     }
                 });
             }

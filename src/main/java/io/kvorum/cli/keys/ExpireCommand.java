@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
             "0:the TTL was set or removed",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "3:the key has no value",
-            "4:--if-match failed, the key has siblings, or the cluster does not support this yet",
+            "3:the key does not exist",
+            "4:the --if-match condition failed, the key has siblings (conflicting values), or the cluster must be"
+                    + " upgraded to support this request",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {"%nExamples:", "  kvorum expire session:7 10m", "  kvorum expire session:7 none"})
@@ -33,16 +34,17 @@ public final class ExpireCommand extends ClientCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "TIME",
-            description = "New TTL, counted from now: 90s, 1h30m, 7d, PT30M; none removes it.")
+            description = "New TTL, counted from now, such as 90s, 1h30m, 7d or PT30M. Use \"none\" to remove the TTL.")
     private String second;
 
     @Option(
             names = "--if-match",
             paramLabel = "ETAG",
-            description = "Change the TTL only if the value has this ETag (see get -o etag); otherwise exit with 4.")
+            description = "Change the TTL only if the value has this ETag (see \"kvorum get -o etag\"); otherwise exit"
+                    + " with status 4.")
     private String ifMatch;
 
-    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, one, quorum or all.")
+    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")
     private String w;
 
     @Mixin
@@ -63,7 +65,7 @@ public final class ExpireCommand extends ClientCommand {
                 .println(
                         output.json()
                                 ? result.answer().encodePrettily()
-                                : "kept" + (result.expires() == null ? " for good" : until(result))
+                                : "kept" + (result.expires() == null ? " with no expiry" : until(result))
                                         + Evidence.acknowledged(result.replicas()));
     }
 

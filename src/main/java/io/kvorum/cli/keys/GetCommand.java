@@ -27,18 +27,19 @@ import picocli.CommandLine.Spec;
             "0:the value was printed",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "3:the key has no value",
-            "4:the key has siblings or did not change during --wait, or the cluster does not support"
-                    + " linearizable or waiting reads",
+            "3:the key does not exist",
+            "4:the key has siblings (conflicting values), the key did not change before --wait timed out, or the"
+                    + " cluster does not support linearizable reads or --wait",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
             "%nFormats:",
-            "  text  the value, followed by a newline if it is text (default)",
+            "  text  (default) the value, plus a trailing newline unless it is binary",
             "  raw   the value's exact bytes",
             "  json  the full response: value, clock, timestamp, context, replicas, etag",
             "  etag  the value's ETag, for --if-match",
-            "If the key has siblings, text, raw and etag exit with 4; json shows them all.",
+            "If the key has siblings (conflicting values), \"json\" shows all of them, and the other formats exit with"
+                    + " status 4.",
             "%nExamples:",
             "  kvorum get hello",
             "  kvorum get photos/cat.png -o raw > cat.png",
@@ -66,7 +67,8 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--r",
             paramLabel = "R",
-            description = "Read quorum: a number, one, quorum or all; or linearizable.")
+            description = "Read quorum: a number, \"one\", \"quorum\" or \"all\". Use \"linearizable\" for a"
+                    + " linearizable read.")
     private String r;
 
     @Option(
@@ -78,13 +80,13 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "Wait up to this long for the key to have a value: 90s, 10m.")
+            description = "How long to wait for the key to exist, such as 90s or 10m.")
     private String wait;
 
     @Option(
             names = "--if-none-match",
             paramLabel = "ETAG",
-            description = "With --wait: wait until the key's ETag differs from this one.")
+            description = "Wait until the key's ETag differs from ETAG. Requires --wait.")
     private String known;
 
     @Spec
@@ -117,7 +119,7 @@ public final class GetCommand extends ClientCommand {
     private GetOptions waiting(GetOptions options) {
         if (wait == null) {
             if (known != null) {
-                throw usage("--if-none-match needs --wait");
+                throw usage("--if-none-match requires --wait");
             }
             return options;
         }
@@ -125,7 +127,7 @@ public final class GetCommand extends ClientCommand {
         try {
             return options.waitForChange(known, most);
         } catch (IllegalArgumentException e) {
-            throw usage("--if-none-match must be an ETag from get -o etag, found \"" + known + "\"");
+            throw usage("--if-none-match must be an ETag as printed by \"kvorum get -o etag\", got \"" + known + "\"");
         }
     }
 
@@ -135,7 +137,8 @@ public final class GetCommand extends ClientCommand {
                     Exit.CONFLICT,
                     "siblings",
                     "The key \"" + key
-                            + "\" has siblings; view them with -o json, then resolve them with put --context");
+                            + "\" has siblings (conflicting values). View them with \"-o json\", then resolve the"
+                            + " conflict with \"kvorum put --context\"");
         }
         if (output == Output.ETAG) {
             console().println(etag(result));
@@ -153,7 +156,7 @@ public final class GetCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     "error",
-                    "The response has no ETag: the node runs an older version, or a proxy removed it");
+                    "The response has no ETag. Either the node runs an older version, or a proxy removed the header");
         }
         return result.etag();
     }

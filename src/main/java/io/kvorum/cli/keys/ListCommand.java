@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
             "0:the list is complete, even if it is empty",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "3:with --partial: some keys had too few replicas, and may be missing",
-            "4:a member's version does not support listing keys, --delimiter or --partial",
-            "5:no node or too few replicas responded in time; the list may be truncated"
+            "3:the list may be incomplete because too few replicas responded (only with --partial)",
+            "4:a node runs an older version that does not support listing keys, --delimiter or --partial",
+            "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {
             "%nKeys that a shell could misread, such as those with spaces or newlines, are printed as"
@@ -55,15 +55,21 @@ public final class ListCommand extends ClientCommand {
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to print.")
     private Integer limit;
 
-    @Option(names = "--from", paramLabel = "KEY", description = "Begin at this key, written as this command prints it.")
+    @Option(
+            names = "--from",
+            paramLabel = "KEY",
+            description = "Start at this key (inclusive). Give the key as \"kvorum list\" prints it.")
     private String from;
 
-    @Option(names = "--after", paramLabel = "KEY", description = "Start after this key, in the form that list prints.")
+    @Option(
+            names = "--after",
+            paramLabel = "KEY",
+            description = "Start after this key. Give the key as \"kvorum list\" prints it.")
     private String after;
 
     @Option(
             names = "--partial",
-            description = "If some keys have too few replicas, list what the available nodes have.")
+            description = "If too few replicas respond, list the keys on the available nodes instead of failing.")
     private boolean partial;
 
     @Mixin
@@ -79,10 +85,11 @@ public final class ListCommand extends ClientCommand {
     @Override
     protected void execute() {
         if (limit != null && limit < 1) {
-            throw usage("--limit must be at least 1, found " + limit);
+            throw usage("--limit must be at least 1, got " + limit);
         }
         if ("".equals(delimiter)) {
-            throw usage("--delimiter is empty; specify a separator such as /, or omit it to list all keys");
+            throw usage("--delimiter must not be empty. Specify a separator such as \"/\", or omit the option to list"
+                    + " all keys");
         }
         ListOptions options = new ListOptions(
                 prefix,

@@ -29,10 +29,10 @@ import picocli.CommandLine.Parameters;
         description = "Write a value to a key.",
         exitCodeList = {
             "0:the value was written",
-            "1:rejected by the node, or the value could not be read",
+            "1:the node rejected the request, or the value could not be read",
             ExitStatusHelp.USAGE,
-            "4:--if-absent or --if-match failed, the key has too many siblings, or the cluster does not"
-                    + " support this yet",
+            "4:the --if-absent or --if-match condition failed, the key has too many siblings (conflicting values), or"
+                    + " the cluster must be upgraded to support this request",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
@@ -61,10 +61,11 @@ public final class PutCommand extends ClientCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "VALUE",
-            description = "The value; - reads it from standard input, @FILE from a file.")
+            description = "The value to write. Use \"-\" to read it from standard input, or \"@FILE\" to read it from"
+                    + " a file.")
     private String second;
 
-    @Option(names = "--raw-value", description = "Treat VALUE literally, even if it is - or begins with @.")
+    @Option(names = "--raw-value", description = "Treat VALUE literally, even if it is \"-\" or begins with \"@\".")
     private boolean rawValue;
 
     @Option(names = "--type", paramLabel = "TYPE", description = "Store the bytes as they are, with this content type.")
@@ -78,25 +79,27 @@ public final class PutCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "Context from an earlier response, naming the versions to replace.")
+            description = "The \"context\" field of an earlier response, which identifies the versions to replace.")
     private String context;
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "Time to live: 90s, 1h30m, 7d, PT30M; keep preserves the current expiry.")
+            description = "Time to live, such as 90s, 1h30m, 7d or PT30M. Use \"keep\" to preserve the current expiry"
+                    + " time.")
     private String ttl;
 
-    @Option(names = "--if-absent", description = "Write only if the key has no value; otherwise exit with 4.")
+    @Option(names = "--if-absent", description = "Write only if the key does not exist; otherwise exit with status 4.")
     private boolean ifAbsent;
 
     @Option(
             names = "--if-match",
             paramLabel = "ETAG",
-            description = "Write only if the value has this ETag (see get -o etag); otherwise exit with 4.")
+            description = "Write only if the value has this ETag (see \"kvorum get -o etag\"); otherwise exit with"
+                    + " status 4.")
     private String ifMatch;
 
-    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, one, quorum or all.")
+    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")
     private String w;
 
     @Mixin
@@ -174,7 +177,8 @@ public final class PutCommand extends ClientCommand {
                 throw new CliException(
                         Exit.ERROR,
                         FailureCode.TOO_LARGE.code(),
-                        name + " exceeds this command's limit of " + MAX_VALUE_BYTES + " bytes");
+                        "The value read from " + name + " exceeds this command's limit of " + MAX_VALUE_BYTES
+                                + " bytes");
             }
             return bytes;
         } catch (IOException e) {

@@ -17,18 +17,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "take",
-        description = "Delete a key and print its value. Only one caller gets it.",
+        description = "Atomically delete a key and print its value. Only one caller receives the value.",
         exitCodeList = {
             "0:the value was deleted and printed",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "3:the key has no value, or another client took it",
-            "4:--if-match failed, or the cluster does not support take",
+            "3:the key does not exist, or another client took it",
+            "4:the --if-match condition failed, or the cluster does not support this command",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
             "%nFormats:",
-            "  text  the value, followed by a newline if it is text (default)",
+            "  text  (default) the value, plus a trailing newline unless it is binary",
             "  raw   the value's exact bytes",
             "  json  the full response",
             "%nExamples:",
@@ -53,10 +53,11 @@ public final class TakeCommand extends ClientCommand {
     @Option(
             names = "--if-match",
             paramLabel = "ETAG",
-            description = "Take the value only if it has this ETag (see get -o etag); otherwise exit with 4.")
+            description = "Take the value only if it has this ETag (see \"kvorum get -o etag\"); otherwise exit with"
+                    + " status 4.")
     private String ifMatch;
 
-    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, one, quorum or all.")
+    @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")
     private String w;
 
     @Option(

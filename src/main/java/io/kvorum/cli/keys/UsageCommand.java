@@ -29,17 +29,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "usage",
-        description = "Show the largest directories and keys, and quota usage.",
+        description = "Show the largest key prefixes and keys, and quota usage.",
         exitCodeList = {
             "0:the usage was printed, even if there are no keys",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:a member's version does not support listing keys",
+            "4:a node runs an older version that does not support listing keys",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes are those of live keys and values, for one replica. Quotas are those of the node that answers, and"
-                    + " also count metadata, tombstones and expired values.",
+            "%nSizes count one copy of each live key and its value. Quota usage is reported for the responding node"
+                    + " only, and also includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",
@@ -48,13 +48,16 @@ import picocli.CommandLine.Parameters;
 public final class UsageCommand extends ClientCommand {
     private static final int MAX_TOP = 10_000;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Include only keys with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--delimiter", paramLabel = "TEXT", description = "Directory separator (default both / and :).")
+    @Option(
+            names = "--delimiter",
+            paramLabel = "TEXT",
+            description = "Separator used to group keys by prefix, like directories (default: both \"/\" and \":\").")
     private String delimiter;
 
-    @Option(names = "--top", paramLabel = "N", description = "Show the N largest directories and keys (default 10).")
+    @Option(names = "--top", paramLabel = "N", description = "Show the N largest prefixes and keys (default 10).")
     private int top = 10;
 
     @Mixin
@@ -67,10 +70,10 @@ public final class UsageCommand extends ClientCommand {
     @Override
     protected void execute() {
         if (top < 1 || top > MAX_TOP) {
-            throw usage("--top must be between 1 and " + MAX_TOP + ", found " + top);
+            throw usage("--top must be between 1 and " + MAX_TOP + ", got " + top);
         }
         if ("".equals(delimiter)) {
-            throw usage("--delimiter must not be empty; leave it out to split keys at / and :");
+            throw usage("--delimiter must not be empty. Omit the option to split keys at \"/\" and \":\"");
         }
         Usage usage = new Usage(prefix, delimiter == null ? List.of("/", ":") : List.of(delimiter), top);
         askMore((session, client) -> scan(session, client, usage));
@@ -83,7 +86,8 @@ public final class UsageCommand extends ClientCommand {
 
     private void scan(Session session, KvClient client, Usage usage) {
         ListOptions options = new ListOptions(prefix, null, 0, false, target().timeout(), null, false);
-        try (Progress progress = new Progress(console(), keys -> Double.NaN, "A longer prefix scans fewer keys.")) {
+        try (Progress progress =
+                new Progress(console(), keys -> Double.NaN, "Use a longer prefix to scan fewer keys.")) {
             KeyPages.each(session, client, options, page -> {
                 page.entries().forEach(entry -> usage.add(entry.key(), entry.bytes(), hasTtl(entry)));
                 progress.moved(usage.total().keys());

@@ -40,14 +40,14 @@ import picocli.CommandLine.Spec;
         customSynopsis = "kvorum lock [OPTIONS] NAME -- COMMAND...",
         description = {
             "Run a command while holding a lock.",
-            "The command gets the fencing token in " + LockCommand.TOKEN
-                    + ", and is terminated if the lock is lost. Signals are forwarded to it. The lock is held"
-                    + " until its background jobs have also exited."
+            "The command receives the fencing token in " + LockCommand.TOKEN
+                    + ", and is terminated if the lock is lost. Signals are forwarded to the command. The lock is held"
+                    + " until the command and all its background jobs have exited."
         },
         exitCodeList = {
-            "any:the command's own status, which may coincide with one below",
-            "0:with --skip-if-held, the lock was held and the command did not run",
-            "1:the lock was lost and the command terminated, or the node rejected the request",
+            "any:the exit status of COMMAND, which may overlap with the statuses below",
+            "0:the command was skipped because another client held the lock (only with --skip-if-held)",
+            "1:the lock was lost and the command was terminated, or the node rejected the request",
             "2:invalid usage",
             "4:timed out while another client held the lock",
             "5:timed out while the cluster was unavailable",
@@ -55,7 +55,8 @@ import picocli.CommandLine.Spec;
             "128+N:signal N interrupted the wait or the command"
         },
         footer = {
-            "%nKVORUM_TOKEN is not passed to the command. If it needs the account too, use" + " KVORUM_TOKEN_FILE.",
+            "%nKVORUM_TOKEN is not passed to the command. If the command also needs to authenticate to Kvorum, use"
+                    + " KVORUM_TOKEN_FILE instead.",
             "%nExamples:",
             "  kvorum lock migration -- ./migrate.sh",
             "  kvorum lock report --wait 0 -- make report",
@@ -72,29 +73,35 @@ public final class LockCommand extends ClientCommand {
     @Spec
     private CommandSpec lockSpec;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The lock's name, any text. Its key is lock:NAME.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Lock name (any text). The lock is stored under the key \"lock:NAME\".")
     private String name;
 
-    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program to run and its arguments. Must follow \"--\".")
     private List<String> words;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long to wait for the lock: 90s, 10m; 0 tries once (default: no limit, or 0 with"
-                    + " --at-least or --skip-if-held).")
+            description = "How long to wait for the lock, such as 90s or 10m. Use 0 to try only once. The default is"
+                    + " to wait indefinitely, or to try once if --at-least or --skip-if-held is given.")
     private String wait;
 
     @Option(
             names = "--at-least",
             paramLabel = "TIME",
-            description = "Keep the lock for at least this long, even if the command exits sooner or fails. kvorum"
-                    + " itself still exits with the command.")
+            description = "Keep the lock for at least this long, even if the command exits sooner or fails. \"kvorum"
+                    + " lock\" still returns as soon as the command exits.")
     private String atLeast;
 
     @Option(
             names = "--skip-if-held",
-            description = "If the lock is already held, exit silently with 0 instead of 4. Useful for cron.")
+            description = "If the lock is already held, exit silently with status 0 instead of 4. Useful for cron.")
     private boolean skipIfHeld;
 
     @Option(
@@ -106,13 +113,14 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--kill-after",
             paramLabel = "TIME",
-            description = "Delay between signalling the command and SIGKILL (default 10s).")
+            description = "How long the command has to exit after a termination signal before it is killed with"
+                    + " SIGKILL (default 10s).")
     private String killAfter = "10s";
 
     @Option(
             names = "--max-skew",
             paramLabel = "TIME",
-            description = "Maximum clock difference between nodes (default 10s).")
+            description = "Maximum clock skew between nodes; should match their clock.maxSkewMs setting (default 10s).")
     private String maxSkew = "10s";
 
     private int status;
@@ -153,7 +161,8 @@ public final class LockCommand extends ClientCommand {
         List<String> typed = lockSpec.commandLine().getParseResult().originalArgs();
         if (name.isEmpty() || words == null || typed.indexOf("--") != typed.size() - words.size() - 1) {
             throw usage(
-                    "Expected a lock name, then --, then the command, as in: kvorum lock report -- make" + " report");
+                    "Expected a lock name followed by \"--\" and a command, for example \"kvorum lock report -- make"
+                            + " report\"");
         }
     }
 
@@ -261,7 +270,7 @@ public final class LockCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     "lock_lost",
-                    "The lock \"" + name + "\" was lost while the command ran. " + lost.join());
+                    "The lock \"" + name + "\" was lost while the command was running. " + lost.join());
         }
         return commandStatus;
     }
@@ -274,7 +283,8 @@ public final class LockCommand extends ClientCommand {
             session.await(commandStarted ? lock.unlock() : lock.unlockNow());
         } catch (KvClientException e) {
             if (held) {
-                console().tell("The lock may stay held until its lease expires: " + e.detail());
+                console().tell("Could not release the lock, so it may stay held until its lease expires: "
+                        + e.detail());
             }
         }
     }

@@ -43,7 +43,7 @@ public final class ChildProcess {
         try {
             return builder.start();
         } catch (IOException e) {
-            String hint = words.get(0).contains(" ") ? "; to run a shell command, use -- sh -c '...'" : "";
+            String hint = words.get(0).contains(" ") ? ". To run a shell command, use \"-- sh -c '...'\"" : "";
             throw new CliException(CANNOT_RUN, "cannot_run", e.getMessage() + hint);
         }
     }

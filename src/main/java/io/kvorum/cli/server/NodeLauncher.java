@@ -55,7 +55,7 @@ public final class NodeLauncher implements ServerLauncher {
         } catch (ConfigException e) {
             e.errors().forEach(error -> err.println("kvorum: " + error));
             err.println("kvorum: the configuration has " + e.errors().size()
-                    + (e.errors().size() == 1 ? " error" : " errors") + "; nothing was started");
+                    + (e.errors().size() == 1 ? " error" : " errors") + "; the node was not started");
             err.flush();
             return Exit.USAGE;
         }
@@ -88,7 +88,7 @@ public final class NodeLauncher implements ServerLauncher {
                     "http.port",
                     "the configuration",
                     Integer.toString(HttpConfig.NO_PORT),
-                    "0..65535: only an embedded node can run without a port")));
+                    "a port between 0 and 65535 (only an embedded node can run without a port)")));
         }
     }
 
@@ -159,7 +159,7 @@ public final class NodeLauncher implements ServerLauncher {
                 })
                 .onFailure(failure -> {
                     LOG.error("Node {} did not start: {}", config.node().id(), failure.getMessage());
-                    LOG.debug("Stack trace of the failure", failure);
+                    LOG.debug("Stack trace of the startup failure", failure);
                     run.failed(failure);
                 });
         int status = run.await();

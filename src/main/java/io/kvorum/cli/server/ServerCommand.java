@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
         name = "server",
         description = "Run a node until it receives SIGTERM or Ctrl-C.",
         exitCodeList = {
-            "0:the node stopped cleanly, or --check-config found no error",
-            "1:the node failed or could not start, and needs an operator",
+            "0:the node stopped cleanly, or --check-config found no errors",
+            "1:the node failed or could not start, and requires manual intervention",
             "2:invalid usage or configuration",
             "3:the node ran out of memory",
             "5:the node could not start, but a retry may succeed: its port or directory is in use, its"
@@ -49,7 +49,10 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--check-config", description = "Validate the configuration, print all errors, and exit.")
     private boolean checkConfig;
 
-    @Option(names = "--salvage", description = "Start despite damaged files: set them aside and keep the intact data.")
+    @Option(
+            names = "--salvage",
+            description = "Start even if data files are corrupt. Recovers the readable data and sets the corrupt files"
+                    + " aside.")
     private boolean salvage;
 
     @Option(
@@ -57,7 +60,10 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Exit as soon as the node is ready, to verify that it can start with its data.")
     private boolean stopWhenReady;
 
-    @Option(names = "--set", paramLabel = "SECTION.FIELD=VALUE", description = "Set any other setting; repeatable.")
+    @Option(
+            names = "--set",
+            paramLabel = "SECTION.FIELD=VALUE",
+            description = "Override any configuration setting. Repeatable.")
     private List<String> settings;
 
     public ServerCommand(Console console, ServerLauncher launcher) {
@@ -65,7 +71,7 @@ public final class ServerCommand implements Callable<Integer> {
         this.launcher = launcher;
     }
 
-    @Option(names = "--id", paramLabel = "ID", description = "Id of this node in the cluster (default node1).")
+    @Option(names = "--id", paramLabel = "ID", description = "ID of this node in the cluster (default node1).")
     void id(String text) {
         flag("node.id", text);
     }
@@ -73,14 +79,14 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--addr",
             paramLabel = "HOST:PORT",
-            description = "Address to listen on (default 127.0.0.1:8080). :8080 is loopback only; 0.0.0.0:8080 is all"
-                    + " interfaces.")
+            description = "Address to listen on (default 127.0.0.1:8080). \":8080\" listens on loopback only; use"
+                    + " \"0.0.0.0:8080\" to listen on all interfaces.")
     void addr(String text) {
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon);
         boolean bareIpv6 = host.indexOf(':') >= 0 && !(host.startsWith("[") && host.endsWith("]"));
         if (colon < 0 || colon == text.length() - 1 || bareIpv6) {
-            throw usage("--addr must look like :8080, 127.0.0.1:8080 or [::1]:8080, found \"" + text + "\"");
+            throw usage("--addr must look like :8080, 127.0.0.1:8080 or [::1]:8080, got \"" + text + "\"");
         }
         flag("http.host", host.isEmpty() ? "127.0.0.1" : host.replaceAll("^\\[|]$", ""));
         flag("http.port", text.substring(colon + 1));
@@ -89,7 +95,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Data directory; the node uses DIR/<id>/ (default data).")
+            description = "Data directory (default \"data\"). The node stores its files in DIR/<id>/.")
     void dataDir(String text) {
         flag("node.dataDir", text);
     }
@@ -104,7 +110,10 @@ public final class ServerCommand implements Callable<Integer> {
         flag("cluster.join", text);
     }
 
-    @Option(names = "--n", paramLabel = "N", description = "Replicas of each key (default 3 in a cluster, 1 alone).")
+    @Option(
+            names = "--n",
+            paramLabel = "N",
+            description = "Number of replicas per key (default 3 in a cluster, 1 on a standalone node).")
     void n(String text) {
         flag("quorum.n", text);
     }
@@ -127,7 +136,8 @@ public final class ServerCommand implements Callable<Integer> {
     private void set(String text) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-            throw usage("--set must look like wal.fsync=interval, found \"" + text + "\"");
+            throw usage("--set must have the form SECTION.FIELD=VALUE, such as wal.fsync=interval, got \"" + text
+                    + "\"");
         }
         flag(text.substring(0, equals), text.substring(equals + 1));
     }

@@ -57,7 +57,8 @@ final class Transports {
     private static IllegalStateException unusable(SocketTransport wanted, Throwable cause) {
         return new IllegalStateException(
                 "http.transport is " + wanted.name().toLowerCase(Locale.ROOT)
-                        + ", which is unavailable on this system (" + reason(cause) + "); set it to auto",
+                        + ", which is unavailable on this system (" + reason(cause) + "). Set http.transport to"
+                        + " \"auto\"",
                 cause);
     }
 

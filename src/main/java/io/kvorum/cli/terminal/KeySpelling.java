@@ -81,7 +81,8 @@ public final class KeySpelling {
             }
             if (i + 2 >= raw.length || !HexFormat.isHexDigit(raw[i + 1]) || !HexFormat.isHexDigit(raw[i + 2])) {
                 throw new IllegalArgumentException(
-                        "In \"" + encoded + "\", a % is not followed by two hex digits; write a literal % as %25");
+                        "Invalid percent-encoding in \"" + encoded + "\": % must be followed by two hex digits. Write"
+                                + " a literal % as %25");
             }
             bytes.write(HexFormat.fromHexDigit(raw[i + 1]) << 4 | HexFormat.fromHexDigit(raw[i + 2]));
             i += 2;

@@ -53,7 +53,7 @@ final class WatchChanges implements Consumer<WatchEvent> {
             case STALE -> {
                 if (begun && !stale) {
                     stale = true;
-                    console.tell("The watch may be behind; retrying: "
+                    console.tell("The watch was interrupted and may be out of date. Retrying after this error: "
                             + event.problem().detail());
                 }
             }
@@ -76,8 +76,8 @@ final class WatchChanges implements Consumer<WatchEvent> {
 
     private void resync() {
         if (!knowsAllKeys && unnamed == null) {
-            console.tell("warning: the watch cannot resume, so all keys follow. Keys deleted in the meantime"
-                    + " may not be reported");
+            console.tell("warning: the watch cannot resume where it left off, so all current keys will be reported"
+                    + " again. Keys deleted in the meantime may not be reported");
         }
         unnamed = new TreeSet<>(versions.keySet());
     }

@@ -27,21 +27,22 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {
             "0:the output pipe was closed",
-            "1:rejected by the node, at startup or later, or an output error",
+            "1:the node rejected the watch (at startup or later), or the output could not be written",
             ExitStatusHelp.USAGE,
-            "4:a member's version does not support watches",
-            "5:no node was available at startup; --timeout extends the wait",
+            "4:a node runs an older version that does not support watches",
+            "5:no node was available at startup; use --timeout to wait longer",
             "127:the --exec command could not be started",
             "128+N:interrupted by signal N; Ctrl-C gives 130"
         },
         footer = {
-            "%nEach line has put, delete or expire, a space, and the key as list prints it.",
+            "%nEach output line contains the event type (\"put\", \"delete\" or \"expire\"), a space, and the key as"
+                    + " \"kvorum list\" prints it.",
             "%nThe --exec command runs in /bin/sh, with the value on standard input and these variables:",
-            "  " + WatchExec.EVENT + "  put, delete, expire, or conflict for siblings",
+            "  " + WatchExec.EVENT + "  put, delete, expire, or conflict (key has siblings)",
             "  " + WatchExec.KEY + "    the key",
-            "  " + WatchExec.ETAG + "   the ETag of a put",
-            "Commands run one at a time. A slow command may miss intermediate states of a key, but never"
-                    + " the final one. Failed commands are reported but not retried.",
+            "  " + WatchExec.ETAG + "   the new ETag (put events only)",
+            "Commands run one at a time. A slow command may miss intermediate states of a key, but always sees the"
+                    + " final state. Failed commands are reported but not retried.",
             "%nExamples:",
             "  kvorum watch app/ --values",
             "  kvorum watch app/ --state -o json | jq -c .",
@@ -57,28 +58,33 @@ public final class WatchCommand extends ClientCommand {
     @Option(
             names = KeySpelling.OPTION,
             paramLabel = "ENCODED",
-            description = "Watch one key instead of PREFIX; plain, or percent-encoded as list prints it.")
+            description = "Watch a single key instead of a prefix. The key may be percent-encoded, as \"kvorum list\""
+                    + " prints it.")
     private String key;
 
-    @Option(names = "--state", description = "First print a put for each existing key.")
+    @Option(names = "--state", description = "Print a \"put\" event for each existing key before watching for changes.")
     private boolean state;
 
     @Option(names = "--values", description = "Print the values as well.")
     private boolean values;
 
-    @Option(names = "--since", paramLabel = "ID", description = "Resume after this event id, as printed by -o json.")
+    @Option(
+            names = "--since",
+            paramLabel = "ID",
+            description = "Resume after this event ID, as printed by \"-o json\".")
     private String since;
 
     @Option(
             names = "--exec",
             paramLabel = "COMMAND",
-            description = "Run this command for each change instead of printing it.")
+            description = "Run this command for each change instead of printing the change.")
     private String exec;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "Output format: text (default) for changes, or json for all events, one object per line.")
+            description = "Output format. \"text\" (default) prints only changes; \"json\" prints every event, one"
+                    + " object per line.")
     private Format format = Format.TEXT;
 
     public WatchCommand(Console console) {
@@ -104,7 +110,7 @@ public final class WatchCommand extends ClientCommand {
             throw usage("Specify PREFIX or " + KeySpelling.OPTION + ", not both");
         }
         if (exec != null && (exec.isBlank() || format == Format.JSON)) {
-            throw usage("--exec needs a command, as in --exec ./reload.sh, and cannot be combined with -o json");
+            throw usage("--exec requires a command, such as \"./reload.sh\", and cannot be combined with \"-o json\"");
         }
         if (state && since != null) {
             throw usage("Specify --state to start over or --since to resume, not both");
@@ -117,7 +123,7 @@ public final class WatchCommand extends ClientCommand {
         try {
             return keys.values(values).since(since).timeout(patience);
         } catch (IllegalArgumentException e) {
-            throw usage("--since must be an id from watch -o json, found \"" + since + "\"");
+            throw usage("--since must be an event ID as printed by \"kvorum watch -o json\", got \"" + since + "\"");
         }
     }
 

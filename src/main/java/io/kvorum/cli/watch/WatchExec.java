@@ -43,7 +43,8 @@ final class WatchExec implements AutoCloseable {
     void run(WatchEvent change) {
         String word = KeySpelling.of(change.key());
         if (change.key().indexOf('\0') >= 0) {
-            console.tell("Skipped " + word + ": an environment variable cannot contain its NUL character");
+            console.tell("Skipped " + word + ": the key contains a NUL character, which cannot be passed in an"
+                    + " environment variable");
             return;
         }
         KeyEntry entry = change.entry();
@@ -64,7 +65,8 @@ final class WatchExec implements AutoCloseable {
                     "The --exec command exited with status " + status + ": a program is missing or not executable");
         }
         if (status != 0 && !isStopping()) {
-            console.tell("The command exited with status " + status + " for: " + event + " " + word);
+            console.tell("The --exec command exited with status " + status + " while handling \"" + event + " " + word
+                    + "\"");
         }
     }
 

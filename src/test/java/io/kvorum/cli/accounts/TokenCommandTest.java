@@ -147,7 +147,7 @@ class TokenCommandTest extends CliTest {
                 "shop --read shop/* | use \"shop/\"",
                 "shop --all --read shop/ | cannot be combined",
                 "a/b --all | letters",
-                "shop --all --expires 90 | a duration from",
+                "shop --all --expires 90 | a duration between",
                 "shop --all --expires 2001-01-01 | future",
                 "shop --all --jwt-subject system:serviceaccount:shop:* | not a pattern",
                 "shop --all --jwt-subject a --common-name b | not both",

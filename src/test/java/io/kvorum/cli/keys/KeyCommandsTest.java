@@ -41,7 +41,7 @@ class KeyCommandsTest extends CliTest {
         assertThat(run("expire", "session", "24 H").succeeded().out())
                 .isEqualTo("kept until 2030-12-24T20:15:30.123Z, acknowledged by 2 of 3: node1, node3\n");
         assertThat(node.lastRequest().getString("ttl")).isEqualTo("86400000ms");
-        assertThat(run("expire", "session", "none").succeeded().out()).startsWith("kept for good, acknowledged");
+        assertThat(run("expire", "session", "none").succeeded().out()).startsWith("kept with no expiry, acknowledged");
         run("expire", "absent", "10m").failed(3, "not_found");
         for (String bad : new String[] {"0", "soon", "40000d"}) {
             assertThat(run("put", "session", "Ada", "--ttl", bad)

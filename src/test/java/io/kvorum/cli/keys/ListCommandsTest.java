@@ -73,7 +73,7 @@ class ListCommandsTest extends CliTest {
         assertThat(json.getJsonArray("keys")).hasSize(1);
         assertThat(json.getJsonArray("prefixes")).containsExactly("d/b c/");
         assertThat(json.getString("next")).isEqualTo("d/b c/");
-        assertThat(run("list", "--delimiter", "").err()).contains("--delimiter is empty");
+        assertThat(run("list", "--delimiter", "").err()).contains("--delimiter must not be empty");
     }
 
     @Test

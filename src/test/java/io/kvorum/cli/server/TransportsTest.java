@@ -48,7 +48,7 @@ class TransportsTest {
                     throw new IllegalStateException("failed", new IOException("no memory"));
                 }))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("(no memory); set it to auto");
+                .hasMessageContaining("(no memory). Set http.transport to \"auto\"");
     }
 
     @ParameterizedTest
@@ -60,7 +60,7 @@ class TransportsTest {
             assertThatThrownBy(() -> pick(wanted))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("http.transport is " + wanted.name().toLowerCase(java.util.Locale.ROOT))
-                    .hasMessageContaining("set it to auto");
+                    .hasMessageContaining("Set http.transport to \"auto\"");
         }
     }
 }

@@ -72,7 +72,7 @@ class WatchCommandTest {
         assertThat(outcome.lines())
                 .containsExactly(
                         "put --key=a%20%1B%5B2J%0A\ttwo\\nlines\\u001b", "delete --key=a%20%1B%5B2J%0A", "delete a2");
-        assertThat(outcome.err()).containsSubsequence("may be behind", "has caught up", "(forbidden)");
+        assertThat(outcome.err()).containsSubsequence("may be out of date", "has caught up", "(forbidden)");
         assertThat(outcome.exit()).isEqualTo(1);
     }
 
@@ -118,7 +118,7 @@ class WatchCommandTest {
         call.delete("two").error(FailureCode.FORBIDDEN);
 
         assertThat(watch.get().err())
-                .containsSubsequence("exited with status 1 for: put --key=", "Skipped --key=nul%00");
+                .containsSubsequence("exited with status 1 while handling \"put --key=", "Skipped --key=nul%00");
         assertThat(Files.readString(log)).isEqualTo("put|" + key + "|e|$(echo no);conflict|two||delete|two||");
     }
 
