@@ -158,7 +158,7 @@ final class CoordinatorVerticle extends VerticleBase {
         meters.watchViews(begun.watches()::bytes);
         meters.watchEnded(repair::endedRecords);
         FunctionCounter.builder("kvorum.antientropy.compared", repair.antiEntropy(), AntiEntropy::comparedRecords)
-                .description("Records that anti-entropy read and compared one by one")
+                .description("Records compared individually by anti-entropy")
                 .register(registry);
         new StatusService(
                         begun.views(),

@@ -344,8 +344,8 @@ public final class Node {
     private void requireReachable(Topology known) {
         if (!config.http().listens() && known != null && known.memberIds().size() > 1) {
             throw new IllegalStateException(
-                    "http.port is " + HttpConfig.NO_PORT + ", but the node belongs to the cluster of "
-                            + known.memberIds() + ", whose members must be able to reach it: set a port");
+                    "http.port is " + HttpConfig.NO_PORT + " (disabled), but this node is in a cluster with members "
+                            + known.memberIds() + ". Set a port so that the other members can reach it");
         }
     }
 
@@ -367,7 +367,7 @@ public final class Node {
     private Void openDisk(Path directory) {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
-                    "This node is new, but the data of {} is unused in {}: was node.id changed?",
+                    "This node is starting with no data, but found unused data for node {} in {}. Check whether node.id was changed",
                     unused.getFileName(),
                     unused);
         }

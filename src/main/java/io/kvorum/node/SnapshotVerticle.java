@@ -51,7 +51,7 @@ final class SnapshotVerticle extends VerticleBase {
             if (done.failed()) {
                 meters.snapshotFailed();
                 LOG.error(
-                        "The snapshot failed, and the write-ahead log will grow until one succeeds: {}",
+                        "Snapshot failed: {}. The write-ahead log will keep growing until a snapshot succeeds",
                         done.cause().getMessage());
             }
         });

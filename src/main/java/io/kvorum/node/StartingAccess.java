@@ -16,9 +16,10 @@ final class StartingAccess {
     /** To be asked once the accounts are read, before the node listens. */
     static void requireShut(KvorumConfig config, AccessControl access) {
         if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
-            throw new IllegalArgumentException("access.refuseOpen is true, but on "
-                    + config.http().host() + " the node would allow anonymous access. "
-                    + (config.access().required() ? AccessConfig.HOW_TO_CLOSE : "Remove access.required=false."));
+            throw new IllegalArgumentException(
+                    "Refusing to start because access.refuseOpen is true and the node would allow anonymous access on "
+                            + config.http().host() + ". "
+                            + (config.access().required() ? AccessConfig.HOW_TO_CLOSE : "Remove access.required=false."));
         }
     }
 
@@ -35,9 +36,9 @@ final class StartingAccess {
                 || (config.namesAccounts() && config.access().required());
         if (hasOthers && asksProof && !access.hasAuthority() && access.signatures() == null) {
             throw new IllegalArgumentException(
-                    "With accounts or tls.mode=required, members must authenticate each other, or anyone could read and write by"
-                            + " posing as one. Configure TLS with tls.authoritiesFile on all nodes, or give them the same"
-                            + " access.clusterSecretFile (generate a secret with openssl rand -hex 32)");
+                    "Authentication between nodes is not configured. It is required with accounts or tls.mode=required, because anyone"
+                            + " could otherwise read and write by posing as a member. Configure TLS with tls.authoritiesFile on all nodes, or"
+                            + " give them the same access.clusterSecretFile (generate a secret with \"openssl rand -hex 32\")");
         }
     }
 

@@ -33,7 +33,9 @@ public final class Introduction {
             if (isRefusal(failure)) {
                 return Future.failedFuture(failure);
             }
-            LOG.warn("{}; this node is already a member, and starts with its stored member list", failure.getMessage());
+            LOG.warn(
+                    "{}. This node is already a member, so it is starting with its stored member list",
+                    failure.getMessage());
             return Future.succeededFuture();
         });
     }

@@ -77,7 +77,7 @@ final class Lane<I, O> {
         if (full) {
             return Future.failedFuture(new KvorumException(
                     FailureCode.OVERLOADED,
-                    waiting.size() + " calls are already queued for this peer; try again later"));
+                    waiting.size() + " requests are already queued for this peer; try again later"));
         }
         Entry<I, O> entry = new Entry<>(item, bytes, deadlineNanos, Promise.promise());
         waiting.add(entry);
@@ -125,7 +125,7 @@ final class Lane<I, O> {
             if (next.deadlineNanos() - now <= 0) {
                 next.promise()
                         .fail(new KvorumException(
-                                FailureCode.DEADLINE_EXPIRED, "The deadline passed before the call could be sent"));
+                                FailureCode.DEADLINE_EXPIRED, "The request timed out before it was sent to the peer"));
             } else {
                 bytes += next.bytes();
                 batch.add(next);

@@ -112,7 +112,7 @@ final class PeerHttp {
                 .compose(reply -> {
                     if (isTurnedAway(reply)) {
                         return Future.failedFuture(new ConnectException(
-                                "it refuses this node: " + problem(reply).getMessage()));
+                                "access was denied. " + problem(reply).getMessage()));
                     }
                     // What a node of another cluster says of itself is no news of this one.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
@@ -181,7 +181,7 @@ final class PeerHttp {
         } catch (RuntimeException notAProblem) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The response has status " + response.status() + " and is not problem+json");
+                    "The peer returned HTTP " + response.status() + " without a problem+json body");
         }
     }
 
@@ -204,7 +204,7 @@ final class PeerHttp {
         String answering = response.header(InternalHeaders.NODE);
         return node.equals(answering)
                 ? Future.succeededFuture(response)
-                : Future.failedFuture(new IOException("node " + answering + " answered in its place"));
+                : Future.failedFuture(new IOException("a different node (" + answering + ") answered"));
     }
 
     /** What a failed call means for what it carried. */

@@ -262,9 +262,9 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onFailure(failure -> LOG.info(
-                        "Could not send {} the member list of epoch {}: {}; it will get it with the next call",
-                        node,
+                        "Could not send the member list (epoch {}) to {}, which will receive it with the next request: {}",
                         current.epoch(),
+                        node,
                         failure.getMessage()))
                 .mapEmpty()));
         return Future.join(calls).otherwiseEmpty().mapEmpty();
@@ -278,7 +278,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             return Future.succeededFuture();
         }
         return learnFrom(address)
-                .recover(failure -> Future.failedFuture(http.explained("(the sender)", address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.explained("The sender at " + address, failure)))
                 .mapEmpty();
     }
 
@@ -294,7 +294,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     public Future<Void> tell(String address) {
         return http.ask(PeerCalls.LEARN, membership.topology(), null, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)
-                .recover(failure -> Future.failedFuture(http.explained("(join target)", address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.explained("The join target at " + address, failure)))
                 .mapEmpty();
     }
 
@@ -405,8 +405,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                 ? null
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
-                        "Node " + response.header(InternalHeaders.NODE) + " has the member list of epoch " + epoch
-                                + ", but this node could only catch up to epoch " + known);
+                        "Node " + response.header(InternalHeaders.NODE) + " has a newer member list (epoch " + epoch
+                                + "), but this node could only catch up to epoch " + known);
     }
 
     /** Begins to learn what an answer from the address tells of members, lives and levels. */

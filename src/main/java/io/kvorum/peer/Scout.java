@@ -89,7 +89,7 @@ public final class Scout {
             return Sighting.unanswered(
                     address,
                     State.UNKNOWN,
-                    "The node at " + address + " refuses this node: "
+                    "The node at " + address + " denied access to this node. "
                             + PeerHttp.problem(reply).getMessage());
         }
         String node = reply.header(InternalHeaders.NODE);
@@ -112,7 +112,7 @@ public final class Scout {
                         node + " is at " + address);
             } catch (MalformedRecordException e) {
                 return Sighting.unanswered(
-                        address, State.UNKNOWN, "The member list of " + node + " is not readable: " + e.getMessage());
+                        address, State.UNKNOWN, node + " sent an invalid member list: " + e.getMessage());
             }
         }
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {
@@ -136,7 +136,7 @@ public final class Scout {
                     life,
                     null,
                     node + " at " + address
-                            + " does not list this node as a peer, and has to find its own cluster first");
+                            + " has not joined a cluster yet, and does not list this node in its cluster.peers");
         }
         int speaks = SpokenLevels.parse(reply.header(InternalHeaders.LEVEL)).speaks();
         return NEWCOMER.equals(reply.header(InternalHeaders.EPOCH))

@@ -61,9 +61,9 @@ public final class SigningWire implements Wire {
         }
         String said = reply.status() / 100 == 2
                 ? ""
-                : " It says: " + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
+                : " The unverified response was: " + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
         return Future.failedFuture(new IOException(
-                "the response is not signed with this node's secret; access.clusterSecretFile must be the same on both nodes."
+                "the response is not signed with this node's cluster secret; access.clusterSecretFile must be the same on both nodes."
                         + said));
     }
 

@@ -112,7 +112,7 @@ public final class TlsDialer implements Dialer {
         noticeRenewal();
         if (!connections.containsKey(request.connection())
                 && request.connection().sslSession() == null) {
-            return Future.failedFuture(new ConnectException("it has closed the connection"));
+            return Future.failedFuture(new ConnectException("the peer closed the connection"));
         }
         Known known = connections.computeIfAbsent(request.connection(), this::meet);
         if (known.endNanos != null && clock.nanoTime() - known.endNanos >= 0) {

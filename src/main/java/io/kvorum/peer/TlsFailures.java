@@ -26,30 +26,30 @@ final class TlsFailures {
     static Throwable ofHandshake(Throwable failure, String host) {
         if (meansPlain(failure)) {
             return unsent(
-                    "it does not speak TLS, and tls.mode is required here: set tls.mode=optional on all nodes first",
+                    "the peer does not speak TLS, but this node has tls.mode=required. Set tls.mode=optional on all nodes until they all have TLS",
                     failure);
         }
         if (has(failure, CertificateExpiredException.class) || has(failure, CertificateNotYetValidException.class)) {
             return unsent(
                     "its certificate is expired or not yet valid (" + reason(failure)
-                            + "): renew it, or check the clocks",
+                            + "). Renew the certificate, or check the clocks on both nodes",
                     failure);
         }
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
             return unsent(
                     "its certificate is not trusted (" + reason(failure)
-                            + "): tls.authoritiesFile on this node must contain its CA, and tls.certificateFile on that node must"
-                            + " contain the full chain",
+                            + "). Check that tls.authoritiesFile on this node contains the issuing CA, and that tls.certificateFile on"
+                            + " the peer contains the full chain",
                     failure);
         }
         if (has(failure, CertificateException.class)) {
             return unsent(
-                    "its certificate is not suitable (" + reason(failure) + "): it needs " + host
-                            + " among its subject alternative names, and the usage serverAuth",
+                    "its certificate was rejected (" + reason(failure) + "). The certificate must list " + host
+                            + " among its subject alternative names and have the extended key usage serverAuth",
                     failure);
         }
         return has(failure, SSLException.class) && !isCertificateAlert(failure)
-                ? unsent("the TLS handshake failed (" + reason(failure) + "): see the log of that node", failure)
+                ? unsent("the TLS handshake failed (" + reason(failure) + "). Check the peer's log", failure)
                 : ofCall(failure);
     }
 
@@ -57,8 +57,8 @@ final class TlsFailures {
     static Throwable ofCall(Throwable failure) {
         return isCertificateAlert(failure)
                 ? unsent(
-                        "it rejected this node's certificate (" + reason(failure)
-                                + "): tls.certificateFile on this node must be valid, and issued by a CA in that node's tls.authoritiesFile",
+                        "the peer rejected this node's certificate (" + reason(failure)
+                                + "). Check that tls.certificateFile on this node is valid and issued by a CA in the peer's tls.authoritiesFile",
                         failure)
                 : failure;
     }
@@ -71,11 +71,11 @@ final class TlsFailures {
         return unsent(
                 (found == null
                                 ? "its certificate " + subject
-                                        + " is not a node certificate: it needs the node's id as its only common name, the usages"
-                                        + " serverAuth and clientAuth, and a CA listed in tls.authoritiesFile"
+                                        + " is not a node certificate. A node certificate has the node id as its only common name,"
+                                        + " allows both serverAuth and clientAuth, and is issued by a CA in tls.authoritiesFile"
                                 : "its certificate belongs to " + found + ", not " + meant
-                                        + ": check the address, and that the common name is the node's id or tls.nodeCommonName")
-                        + ". Nodes without such certificates need the same access.clusterSecretFile",
+                                        + ". Check the address, and check that the common name matches the node id or tls.nodeCommonName")
+                        + ". Alternatively, give all nodes the same access.clusterSecretFile",
                 null);
     }
 

@@ -27,7 +27,7 @@ final class BucketDigestsCodec {
     static final int MAX_BYTES = 24 * BucketDigests.Request.MAX_RANGES;
 
     private static final int HEAD_BYTES = 2 * Long.BYTES;
-    private static final String NAME = "The request for digests";
+    private static final String NAME = "The digest request";
     private static final String EXAMPLE = "{\"keys\": \"0-262144\", \"width\": 1024} or {\"scan\": 7}";
     private static final JsonShape REQUEST =
             new JsonShape(NAME, EXAMPLE, Map.of("keys", Kind.TEXT, "width", Kind.NUMBER, "scan", Kind.NUMBER));
@@ -57,7 +57,7 @@ final class BucketDigestsCodec {
         try {
             return new BucketDigests.Request(new Buckets(KeyRanges.parse(keys), width), 0);
         } catch (IllegalArgumentException e) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, NAME + ": " + e.getMessage());
+            throw new KvorumException(FailureCode.INVALID_REQUEST, NAME + " is invalid: " + e.getMessage());
         }
     }
 
@@ -70,7 +70,7 @@ final class BucketDigestsCodec {
 
     static BucketDigests decodeAnswer(Buffer body) throws MalformedRecordException {
         if (body == null || body.length() < HEAD_BYTES || body.length() % Long.BYTES != 0) {
-            throw MalformedRecordException.content("The digests were truncated");
+            throw MalformedRecordException.content("The digest response is truncated");
         }
         long[] digests = new long[(body.length() - HEAD_BYTES) / Long.BYTES];
         Arrays.setAll(digests, bucket -> body.getLong(HEAD_BYTES + bucket * Long.BYTES));

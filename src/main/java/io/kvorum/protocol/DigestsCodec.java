@@ -37,7 +37,7 @@ public final class DigestsCodec {
         if (body.length != BYTES) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The peer's digests should be " + BYTES + " bytes, found " + body.length);
+                    "Invalid digest response from the peer: expected " + BYTES + " bytes, got " + body.length);
         }
         long[] digests = new long[Sections.COUNT];
         ByteBuffer.wrap(body).asLongBuffer().get(digests);

@@ -184,7 +184,7 @@ public final class FetchCodec {
         try {
             return RecordDigest.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, WHAT + ": " + e.getMessage());
+            throw new KvorumException(FailureCode.INVALID_REQUEST, WHAT + " is invalid: " + e.getMessage());
         }
     }
 
@@ -192,8 +192,8 @@ public final class FetchCodec {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 WHAT
-                        + " must hold one key per line: a JSON string, or {\"key\": …, \"digest\": …} with the digest of the sender's"
-                        + " record");
+                        + " must contain one key per line, either as a JSON string or as {\"key\": …, \"digest\": …} with the digest of"
+                        + " the sender's record");
     }
 
     /**
@@ -253,7 +253,7 @@ public final class FetchCodec {
             Record record = RecordCodec.decode(line);
             if (!record.key().equals(asked.key())) {
                 return Future.failedFuture(
-                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer answered for another key"));
+                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer returned the wrong key"));
             }
             return Future.succeededFuture(record);
         } catch (MalformedRecordException e) {

@@ -179,12 +179,12 @@ public final class ForwardCodec {
             end++;
         }
         if (end == body.length) {
-            throw MalformedRecordException.content("The response to a forwarded write has no second line");
+            throw MalformedRecordException.content("The response to a forwarded write is missing its second line");
         }
         int length = body[body.length - 1] == '\n' ? body.length - 1 : body.length;
         Record record = RecordCodec.decode(Arrays.copyOfRange(body, end + 1, Math.max(end + 1, length)));
         if (!record.key().equals(key)) {
-            throw MalformedRecordException.content("The response is for another key");
+            throw MalformedRecordException.content("The response is for the wrong key");
         }
         return readHead(record, body, end);
     }
@@ -229,7 +229,7 @@ public final class ForwardCodec {
             return new WriteAnswer(record.key(), record.versioned(), timestamp, evidence);
         } catch (IOException | IllegalArgumentException | KvorumException e) {
             throw MalformedRecordException.content(
-                    "The first line of a forwarded write's response is not valid: " + StrictJson.reason(e));
+                    "The response to a forwarded write has an invalid first line: " + StrictJson.reason(e));
         }
     }
 

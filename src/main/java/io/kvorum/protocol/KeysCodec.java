@@ -174,7 +174,7 @@ public final class KeysCodec {
             require(keys != null);
             return new HeldKeys(new KeyPage(keys, upTo), among, ranges);
         } catch (IOException | KvorumException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("The list of keys is not readable: " + e.getMessage());
+            throw MalformedRecordException.content("The list of keys is malformed: " + e.getMessage());
         }
     }
 

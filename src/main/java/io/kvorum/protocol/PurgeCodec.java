@@ -89,7 +89,7 @@ public final class PurgeCodec {
             return new Tombstone(
                     rules.key(fields.text("key")), RecordDigest.parse(fields.text("digest")), fields.number("millis"));
         } catch (IllegalArgumentException e) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, TOMBSTONE.what() + ": " + e.getMessage());
+            throw new KvorumException(FailureCode.INVALID_REQUEST, "Invalid tombstone: " + e.getMessage());
         }
     }
 

@@ -83,6 +83,6 @@ final class ResultLines {
         } catch (KvorumException unreadable) {
             // Answered below, like anything else that is no result.
         }
-        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer's result is not readable");
+        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed result");
     }
 }

@@ -53,7 +53,7 @@ public final class TransferCodec {
                     Kind.TEXT));
 
     private static final JsonShape LAST_LINE = new JsonShape(
-            "The page's last line",
+            "The last line of the transfer page",
             "{\"next\": \"7-2\"} or {\"end\": true, \"records\": 1234, \"state\": \"whole\"}",
             Map.of("next", Kind.TEXT, "end", Kind.FLAG, "records", Kind.NUMBER, "state", Kind.TEXT));
 
@@ -111,7 +111,7 @@ public final class TransferCodec {
 
     private static long epoch(Long sent) {
         if (sent != null && sent < 0) {
-            throw new IllegalArgumentException("\"since\" must be an epoch, found " + sent);
+            throw new IllegalArgumentException("\"since\" must be a non-negative epoch, got " + sent);
         }
         return sent == null ? 0 : sent;
     }
@@ -123,7 +123,7 @@ public final class TransferCodec {
         }
         String[] ids = joined.split(",", Topology.MAX_MEMBERS + 1);
         if (ids.length > Topology.MAX_MEMBERS) {
-            throw new IllegalArgumentException("expected at most " + Topology.MAX_MEMBERS + " ids");
+            throw new IllegalArgumentException("expected at most " + Topology.MAX_MEMBERS + " node ids");
         }
         for (String id : ids) {
             Member.requireId(id);
@@ -172,7 +172,7 @@ public final class TransferCodec {
             }
         }
         if (last < 0 || from != body.length) {
-            throw MalformedRecordException.content("The page was truncated");
+            throw MalformedRecordException.content("The transfer page is truncated");
         }
         return lastLine(records, Arrays.copyOfRange(body, last, from - 1));
     }
@@ -195,7 +195,7 @@ public final class TransferCodec {
         if (next == null && end && total != null && total >= 0 && state != null) {
             return new TransferPage(records, null, total, state);
         }
-        throw MalformedRecordException.content("The page has neither a cursor nor an end marker");
+        throw MalformedRecordException.content("The transfer page has neither a cursor nor an end marker");
     }
 
     /** The cursor goes back as it came; an escape can spell what UTF-8 cannot carry. */
@@ -203,7 +203,7 @@ public final class TransferCodec {
         try {
             return Utf8.requireEncodable(cursor);
         } catch (IllegalArgumentException e) {
-            throw MalformedRecordException.content("The page's cursor is " + e.getMessage());
+            throw MalformedRecordException.content("The transfer cursor is " + e.getMessage());
         }
     }
 }

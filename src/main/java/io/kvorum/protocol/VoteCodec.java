@@ -51,7 +51,7 @@ public final class VoteCodec {
     private static final String AFTER_VALUE = "afterValue";
     private static final String AFTER_NONE = "afterNone";
     private static final JsonShape STEP = new JsonShape(
-            "The step",
+            "The Paxos message",
             "{\"list\": \"…\", \"key\": \"…\"}",
             Map.of(
                     "list",
@@ -109,7 +109,7 @@ public final class VoteCodec {
             int from = 0;
             while (from < body.length) {
                 int middle = ByteScan.indexOf(body, from, body.length, (byte) '\n');
-                require(middle < body.length, "its second line is missing");
+                require(middle < body.length, "the second line (a record or null) is missing");
                 int end = ByteScan.indexOf(body, middle + 1, body.length, (byte) '\n');
                 JsonFields head = STEP.read(Arrays.copyOfRange(body, from, middle));
                 Step step = step(head, record(Arrays.copyOfRange(body, middle + 1, end)), rules);
@@ -119,7 +119,8 @@ public final class VoteCodec {
             return steps;
         } catch (MalformedRecordException | IllegalArgumentException e) {
             throw new KvorumException(
-                    FailureCode.INVALID_REQUEST, "Step " + (steps.size() + 1) + " is malformed: " + e.getMessage());
+                    FailureCode.INVALID_REQUEST,
+                    "Paxos message " + (steps.size() + 1) + " in the batch is malformed: " + e.getMessage());
         }
     }
 
@@ -138,7 +139,7 @@ public final class VoteCodec {
                 written.siblings().size() == 1
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
-                "a round must write one sibling, with the timestamp of its promise");
+                "a proposed record must contain exactly one version, written by a Paxos round at the promised timestamp");
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null
@@ -189,14 +190,14 @@ public final class VoteCodec {
                 return Vote.overtakenBy(HybridTimestamp.parse(head.text("later")));
             }
             Record held = record(second);
-            require(held == null || held.key().equals(key), "it is for another key");
+            require(held == null || held.key().equals(key), "the record is for the wrong key");
             return Vote.promised(
                     held,
                     Long.parseLong(head.text("clock")),
                     head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
             return Vote.failed(new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, "The peer's vote is not readable: " + e.getMessage()));
+                    FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed Paxos vote: " + e.getMessage()));
         }
     }
 

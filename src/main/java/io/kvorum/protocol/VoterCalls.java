@@ -80,7 +80,7 @@ public final class VoterCalls {
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     e.checksumFailed() ? FailureCode.BAD_CHECKSUM : FailureCode.INVALID_REQUEST,
-                    "The voter message cannot be read: " + e.getMessage());
+                    "The message from a Paxos voter is malformed: " + e.getMessage());
         }
     }
 

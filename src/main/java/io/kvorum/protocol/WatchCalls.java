@@ -99,9 +99,9 @@ public final class WatchCalls {
             if (request != null) {
                 return request;
             }
-            throw new KvorumException(FailureCode.INVALID_REQUEST, "The watch request is null");
+            throw new KvorumException(FailureCode.INVALID_REQUEST, "The watch request must be a JSON object, got null");
         } catch (IOException e) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, "The watch request cannot be read: " + reason(e));
+            throw new KvorumException(FailureCode.INVALID_REQUEST, "The watch request is malformed: " + reason(e));
         }
     }
 
@@ -120,7 +120,7 @@ public final class WatchCalls {
         } catch (IllegalArgumentException e) {
             throw MalformedRecordException.content("The watch response is invalid: " + e.getMessage());
         } catch (IOException e) {
-            throw MalformedRecordException.content("The watch response cannot be read: " + reason(e));
+            throw MalformedRecordException.content("The watch response is malformed: " + reason(e));
         }
     }
 

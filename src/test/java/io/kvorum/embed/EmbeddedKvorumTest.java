@@ -91,8 +91,8 @@ class EmbeddedKvorumTest {
 
         assertThatThrownBy(() ->
                         await(EmbeddedKvorum.start(vertx, configOf("inside").with(port(-1)))))
-                .hasStackTraceContaining("the node belongs to the cluster of [inside, other]")
-                .hasStackTraceContaining("set a port");
+                .hasStackTraceContaining("this node is in a cluster with members [inside, other]")
+                .hasStackTraceContaining("Set a port");
         await(start(vertx, "inside").stop());
     }
 

@@ -140,8 +140,8 @@ class TlsDialerTest {
     void the_called_host_must_stand_in_the_certificate() {
         start("optional", authority.node("node2", builder -> builder.addSanDnsName("kv2.example")));
 
-        assertUnsent(call(), "needs localhost among");
-        assertUnsent(call("127.0.0.1", "node2"), "needs 127.0.0.1 among");
+        assertUnsent(call(), "must list localhost among");
+        assertUnsent(call("127.0.0.1", "node2"), "must list 127.0.0.1 among");
     }
 
     @Test
@@ -269,7 +269,7 @@ class TlsDialerTest {
                         builder -> builder.addExtensionOctetString(
                                 Extension.subjectAlternativeName.getId(), false, names)));
 
-        assertUnsent(call("kv_3", "node2"), "needs kv_3 among", "CN=node2");
+        assertUnsent(call("kv_3", "node2"), "must list kv_3 among", "CN=node2");
         assertThat(await(call("kv_2", "node2"))).isEqualTo("node node1");
         assertThat(await(call("kv2.shop_net.test", "node2"))).isEqualTo("node node1");
     }

@@ -41,7 +41,7 @@ class BucketDigestsCodecTest {
     void bad_requests_are_refused(String json) {
         assertThatThrownBy(() -> request(json))
                 .isInstanceOf(KvorumException.class)
-                .hasMessageStartingWith("The request for digests");
+                .hasMessageStartingWith("The digest request");
     }
 
     @Test

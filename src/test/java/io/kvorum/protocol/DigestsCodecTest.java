@@ -31,6 +31,6 @@ class DigestsCodecTest {
         assertThatThrownBy(() -> DigestsCodec.decode(new byte[length]))
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.OUTCOME_UNKNOWN))
-                .hasMessageContaining("found " + length);
+                .hasMessageContaining("got " + length);
     }
 }

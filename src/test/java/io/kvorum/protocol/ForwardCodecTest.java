@@ -141,7 +141,7 @@ class ForwardCodecTest {
             byte[] cut = Arrays.copyOf(body, length);
             assertThatThrownBy(() -> ForwardCodec.decodeAnswer("k", cut)).isInstanceOf(MalformedRecordException.class);
         }
-        assertThatThrownBy(() -> ForwardCodec.decodeAnswer("other", body)).hasMessageContaining("another key");
+        assertThatThrownBy(() -> ForwardCodec.decodeAnswer("other", body)).hasMessageContaining("the wrong key");
         byte[] noTimestamp = new String(body, UTF_8)
                 .replace("\"timestamp\":\"1763846033123.00001\",\"n\"", "\"n\"")
                 .getBytes(UTF_8);

@@ -108,8 +108,8 @@ class TransferCodecTest {
         String most =
                 IntStream.range(0, Topology.MAX_MEMBERS).mapToObj(i -> "n" + i).collect(Collectors.joining(","));
         assertThat(asked("node4", most, most).request().members().ids()).hasSize(Topology.MAX_MEMBERS);
-        assertThatThrownBy(() -> asked("node4", most + ",n", "")).hasMessageContaining("at most 1024 ids");
-        assertThatThrownBy(() -> asked("node4", "n", most + ",n")).hasMessageContaining("at most 1024 ids");
+        assertThatThrownBy(() -> asked("node4", most + ",n", "")).hasMessageContaining("at most 1024 node ids");
+        assertThatThrownBy(() -> asked("node4", "n", most + ",n")).hasMessageContaining("at most 1024 node ids");
         assertThatThrownBy(() -> asked("node4", ",".repeat(500), "")).hasMessageContaining("A node id");
         assertThatThrownBy(() -> asked("node4", "a,b c", "")).hasMessageContaining("A node id");
         assertThatThrownBy(() -> asked("", "a", "")).hasMessageContaining("A node id");

@@ -239,7 +239,7 @@ final class ClusterMembers implements Members.Ports {
         if (state.isAlarming()) {
             CLOCK.warn("{}", ports.clock().status().detail());
         } else {
-            CLOCK.info("The node's clock agrees with most members again");
+            CLOCK.info("This node's clock is back in sync with a majority of the members");
         }
     }
 
@@ -253,7 +253,7 @@ final class ClusterMembers implements Members.Ports {
         dependents.levelRisen().run();
         for (Level known : Level.values()) {
             if (known.number() == level) {
-                LEVELS.info("All members support level {}, so this node now uses it: {}", level, known.added());
+                LEVELS.info("Now using protocol level {}, which all members support. Adds: {}", level, known.added());
             }
         }
     }
@@ -291,7 +291,7 @@ final class ClusterMembers implements Members.Ports {
         if (!reasons.isEmpty()) {
             SpokenLevels own = members.levels().levels().own();
             LEVELS.info(
-                    "The cluster uses level {} and could use {}, but {}",
+                    "The cluster uses protocol level {} and cannot upgrade to level {} yet: {}",
                     own.uses(),
                     own.speaks(),
                     String.join("; ", reasons));

@@ -75,7 +75,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
                         "It is too late to cancel: the cluster has already switched to " + described(last)
-                                + ". To go back, request the old layout with kvorum cluster set");
+                                + ". To go back, request the old layout with \"kvorum cluster set\"");
             }
             return after;
         });
@@ -90,19 +90,19 @@ final class ClusterMoves implements MovePorts, TopologyListener {
                 warnOfFlags(layout.quorum());
             }
         } else if (logged.isMoving() && !logged.next().equals(layout.next())) {
-            LOG.info("The move to {} was cancelled", described(logged.next()));
+            LOG.info("Layout change cancelled: the cluster will not switch to {}", described(logged.next()));
         }
         if (layout.isMoving() && !layout.next().equals(logged.next())) {
-            LOG.info("The cluster is moving to {}", described(layout.next()));
+            LOG.info("Layout change started: the cluster is moving to {}", described(layout.next()));
         }
         logged = layout;
     }
 
     private static String described(Move move) {
-        return "the members " + move.members().ids()
+        return "members " + move.members().ids()
                 + (move.members().zones().isEmpty()
                         ? ""
-                        : " in the zones "
+                        : " in zones "
                                 + new TreeSet<>(move.members().zones().values()))
                 + (move.quorum() == null ? "" : " with " + move.quorum().text());
     }
@@ -112,8 +112,8 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         boolean isGiven = own.isNGiven() || !own.spec().equals(QuorumSpec.majoritiesOf(own.n()));
         if (electedOrNull != null && isGiven && !own.spec().equals(electedOrNull)) {
             LOG.warn(
-                    "The configuration has {}, but the cluster has moved to {}, which takes precedence. Remove quorum.n, quorum.w and"
-                            + " quorum.r from the configuration; change them with kvorum cluster set",
+                    "Ignoring the configured quorum settings ({}) because the cluster now uses {}. Remove quorum.n, quorum.w and"
+                            + " quorum.r from the configuration, and use \"kvorum cluster set\" to change them",
                     own.spec().text(),
                     electedOrNull.text());
         }
@@ -148,7 +148,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
 
     @Override
     public void emptied(long records) {
-        LOG.info("This node is not a replica of any key, and has dropped {} old records", records);
+        LOG.info("Removed {} old records because this node is not a replica for any key", records);
     }
 
     @Override

@@ -119,7 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info("This node is no longer a voter, and the voters have all reserved keys; removing the local copies");
+        LOG.info(
+                "This node is no longer a Paxos voter. Removing its copies of reserved keys, which the current voters now hold");
         return storage.discardReservedKeys();
     }
 
@@ -153,7 +154,7 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public void changed(VoterLists lists) {
-        LOG.info("The voters of list {} are {}", lists.name(), lists.inForce().ids());
+        LOG.info("The Paxos voters are now {} (list {})", lists.inForce().ids(), lists.name());
     }
 
     @Override

@@ -170,7 +170,7 @@ public final class StatusService {
         return switch (code) {
             case NO_SUCH_ROUTE ->
                 new MemberStatus(
-                        member, share, MemberStatus.OLDER_VERSION, "Its version is too old to report its status", null);
+                        member, share, MemberStatus.OLDER_VERSION, "Node version is too old to report a status", null);
             case NOT_READY -> new MemberStatus(member, share, NodeStatus.STARTING, failure.getMessage(), null);
             default -> new MemberStatus(member, share, MemberStatus.DOWN, failure.getMessage(), null);
         };

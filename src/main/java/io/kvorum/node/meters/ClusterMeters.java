@@ -40,10 +40,10 @@ public final class ClusterMeters {
                 .register(registry);
         Gauge.builder("kvorum.cluster.level", levels, held ->
                         (double) held.levels().own().uses())
-                .description("Level of the disk and wire formats that this node uses")
+                .description("Protocol and disk format level that this node uses")
                 .register(registry);
         Gauge.builder("kvorum.peer.waiting", waitingForPeers)
-                .description("Records and keys queued for peers")
+                .description("Records and keys queued for sending to peers")
                 .register(registry);
         PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);
         members.changed(membership.topology(), membership.ring(), membership.ring());
@@ -61,7 +61,7 @@ public final class ClusterMeters {
         Gauge.builder("kvorum.nodes.joining", membership, held -> held.topology()
                         .joining()
                         .size())
-                .description("Nodes waiting to become members in a move")
+                .description("Nodes waiting to join in a layout change")
                 .register(registry);
     }
 
@@ -75,10 +75,10 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description(
-                        "1 while the voters differ from the members, or this node must receive keys before it can vote")
+                        "1 while the Paxos voters differ from the members, or this node needs keys before it can vote")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
-                .description("Paxos steps refused because this node had no voter list or could not vote")
+                .description("Paxos requests rejected because this node had no voter list or could not vote")
                 .register(registry);
     }
 
@@ -145,7 +145,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, NodeHealth health) {
         for (Sickness sickness : Sickness.values()) {
             Gauge.builder("kvorum.sick", () -> health.diagnosis().confirmed() == sickness ? 1 : 0)
-                    .description("1 while the node is sick for this reason")
+                    .description("1 while the node is unhealthy for the labelled reason")
                     .tag("reason", sickness.wireName())
                     .register(registry);
         }

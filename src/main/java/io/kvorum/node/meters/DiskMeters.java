@@ -45,7 +45,7 @@ public final class DiskMeters {
         this.tableBytes = tableBytes;
         this.disk = disk;
         ask();
-        gauge(registry, "kvorum.disk.free.bytes", "Free space on the disk of the data directory", () -> freeBytes);
+        gauge(registry, "kvorum.disk.free.bytes", "Free disk space for the data directory", () -> freeBytes);
         gauge(registry, "kvorum.disk.used.bytes", "Disk space used by the node's files", () -> usedBytes);
         gauge(registry, "kvorum.disk.reserve.bytes", "Free disk space below which writes are refused", () ->
                 (double) (reserveBytes + table.reserveBytes()));

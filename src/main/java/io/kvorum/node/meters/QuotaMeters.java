@@ -16,10 +16,10 @@ public final class QuotaMeters {
 
     public QuotaMeters(MeterRegistry registry) {
         used = MultiGauge.builder("kvorum.quota.used.bytes")
-                .description("What the keys with a quota's prefix take on this node")
+                .description("Bytes used on this node by keys under the quota's prefix")
                 .register(registry);
         limit = MultiGauge.builder("kvorum.quota.limit.bytes")
-                .description("What the keys with a quota's prefix may take on this node")
+                .description("Quota limit for the prefix on this node")
                 .register(registry);
     }
 

@@ -52,13 +52,13 @@ public final class ReplicationMeters implements ReplicationListener {
         repairsFailed = counter("kvorum.repairs", REPAIRS, "result", "failed");
         roundsDone = counter("kvorum.rounds", ROUNDS, "result", "done");
         roundsFailed = counter("kvorum.rounds", ROUNDS, "result", "failed");
-        forwarded = counter("kvorum.forwards", "Writes forwarded to a replica of the key for coordination");
-        redelivered = counter("kvorum.redeliveries", "Hints delivered to a replica or dropped", "result", "done");
+        forwarded = counter("kvorum.forwards", "Writes forwarded to one of the key's replicas");
+        redelivered = counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "done");
         redeliveryDropped =
-                counter("kvorum.redeliveries", "Hints delivered to a replica or dropped", "result", "dropped");
+                counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "dropped");
         hedged = counter("kvorum.reads.hedged", "Extra replica reads sent because another replica was slow");
         removed = counter(
-                "kvorum.cleanup.records", "Records removed because this node is no longer a replica of their keys");
+                "kvorum.cleanup.records", "Records removed because this node no longer replicates their keys");
         forgotten = counter("kvorum.ended.removed", "Expired records removed from this node");
         purged = counter(
                 "kvorum.tombstones.purged",
@@ -160,7 +160,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void cleanedUp(long records) {
-        LOG.info("Removed {} records for which this node is no longer a replica", records);
+        LOG.info("Removed {} records that this node no longer replicates", records);
     }
 
     @Override
@@ -179,8 +179,8 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
         } else {
             LOG.info(
-                    "Removed {} tombstones older than tombstones.keepSeconds; the rest are kept until {} can confirm that no older"
-                            + " writes remain",
+                    "Removed {} tombstones older than tombstones.keepSeconds. The rest are kept until members {} respond and confirm"
+                            + " that they hold no older writes to those keys",
                     count,
                     silent);
         }
@@ -194,7 +194,7 @@ public final class ReplicationMeters implements ReplicationListener {
                             + " been deleted");
         } else {
             LOG.warn(
-                    "The check of this node's old data files is waiting for {}, which must be up and not full",
+                    "This node cannot finish checking its old data files for deleted keys. Make sure that nodes {} are running and are not out of space",
                     awaited);
         }
     }

@@ -47,7 +47,7 @@ public final class StorageMeters implements StorageListener {
         snapshots = snapshots("done");
         snapshotsFailed = snapshots("failed");
         skewRefused = Counter.builder("kvorum.clock.skew.refused")
-                .description("Timestamps rejected for being too far ahead of this clock")
+                .description("Timestamps rejected as too far ahead of this node's clock")
                 .register(registry);
         fsync = Timer.builder("kvorum.wal.fsync")
                 .description("Fsync latency per group commit; with io_uring, it includes the write")
@@ -83,8 +83,8 @@ public final class StorageMeters implements StorageListener {
     public void watch(LongSupplier keys, LongSupplier memory, LongSupplier free, LongSupplier limit) {
         watchKeys(keys);
         gauge("kvorum.record.memory.bytes", "Memory used by records, including fragmentation", memory);
-        gauge("kvorum.record.memory.free.bytes", "Memory left before writes that need more are refused", free);
-        gauge("kvorum.record.memory.limit.bytes", "Memory limit for records, given their current sizes", limit);
+        gauge("kvorum.record.memory.free.bytes", "Memory left for records before writes are rejected", free);
+        gauge("kvorum.record.memory.limit.bytes", "Memory limit for records; varies with record size", limit);
     }
 
     /** Shows the number of keys alone: memory does not limit records on disk. */
@@ -149,7 +149,7 @@ public final class StorageMeters implements StorageListener {
     public void fatal(Throwable cause) {
         if (cause instanceof FsyncFailedException failed && failed.isForWantOfRoom()) {
             LOG.error(
-                    "{}. The disk reported this only after accepting writes, so this node is stopping. Free some space, then restart it",
+                    "{}. This node is stopping because the disk ran out of space after it had accepted writes. Free some space, then restart the node",
                     cause.getMessage(),
                     cause);
         } else if (cause instanceof DamagedTableException) {
@@ -168,7 +168,7 @@ public final class StorageMeters implements StorageListener {
     public void recoveryProgress(String file, long bytesRead, long bytesTotal, int keys) {
         if (recoveryPace.isDue(bytesRead, bytesTotal, clock.nanoTime())) {
             LOG.info(
-                    "Recovery: {} of {} MiB read, currently in {}, {} keys",
+                    "Recovery: {} of {} MiB read (now reading {}), {} keys loaded",
                     bytesRead >> 20,
                     bytesTotal >> 20,
                     file,

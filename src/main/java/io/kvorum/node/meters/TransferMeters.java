@@ -28,8 +28,8 @@ public final class TransferMeters implements TransferListener {
                 .register(registry);
         Gauge.builder("kvorum.transfer.pending", view, shown -> shown.isTransferring() ? 1 : 0)
                 .description(
-                        "1 while this node cannot serve reads of some keys because it is receiving them or has just started; also"
-                                + " while it is joining, and during a move")
+                        "1 while this node is starting or receiving keys and cannot serve some reads. Also 1 while it is joining"
+                                + " and during a layout change")
                 .register(registry);
     }
 
@@ -37,15 +37,15 @@ public final class TransferMeters implements TransferListener {
     public void behind(Life remembered) {
         losses.increment();
         LOG.warn(
-                "This node has lost data (other members remember its incarnation {}): its disk was replaced, rolled back or damaged."
-                        + " It will not serve reads of its key ranges until it has received them again",
+                "This node has lost data: its disk was replaced, rolled back or corrupted (other members last saw it as incarnation {})."
+                        + " It will copy its key ranges from the other replicas automatically, and will not serve reads for them until then",
                 remembered);
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
-                "Receiving {}% of the ring at epoch {} from {}; {} of them must complete the transfer",
+                "Receiving key ranges ({}% of the ring, epoch {}) from {}. A complete transfer is needed from {} of these nodes",
                 String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), sources, needed);
     }
 
@@ -56,23 +56,28 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void sourceFailed(String node, Throwable failure, long retryMillis) {
-        LOG.info("Receiving from {} failed, retrying in {} ms: {}", node, retryMillis, failure.getMessage());
+        LOG.info("Transfer from {} failed, retrying in {} ms: {}", node, retryMillis, failure.getMessage());
     }
 
     @Override
     public void sourceGivenUp(String node) {
-        LOG.warn("{} has left and is not responding; any records that only it held are lost", node);
+        LOG.warn(
+                "Giving up on the transfer from {}, which has left the cluster and is not responding. Any records stored only on that node are lost",
+                node);
     }
 
     @Override
     public void finished(Topology topology, long count) {
-        LOG.info("This node has all its key ranges at epoch {}; {} records received", topology.epoch(), count);
+        LOG.info(
+                "Transfer complete: this node has all its key ranges for epoch {} ({} records received)",
+                topology.epoch(),
+                count);
     }
 
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "Could not record that the transfer is complete, so it will be repeated at the next start: {}",
+                "Could not mark the key range transfer as complete, so it will be repeated at the next start: {}",
                 failure.getMessage());
     }
 }

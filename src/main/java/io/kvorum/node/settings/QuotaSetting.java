@@ -58,7 +58,8 @@ public final class QuotaSetting {
         JsonObject inForce = atStart.toJson();
         removeQuotas(inForce);
         if (!settings.equals(inForce)) {
-            LOG.warn("The configuration file has changed; settings other than storage.quotas need a restart");
+            LOG.warn(
+                    "The configuration file has changed. Changes to settings other than storage.quotas need a restart to take effect");
         }
     }
 

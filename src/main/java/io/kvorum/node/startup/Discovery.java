@@ -241,7 +241,7 @@ public final class Discovery {
             found.tryFail(new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     "Another process is running as " + id + " at " + address
-                            + ", and node ids must be unique: stop that process first, or give this one its own id (--id) and data"
+                            + ". Node ids must be unique. Stop that process first, or give this node its own id (--id) and data"
                             + " directory"));
             return;
         }
@@ -253,12 +253,12 @@ public final class Discovery {
             fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
-        String founders = arrival.needsAllFounders() ? "all" : "more than half";
-        String running = arrival.needsAllFounders() ? "" : ", including all that are running";
+        String founders = arrival.needsAllFounders() ? "all" : "a majority";
+        String running = arrival.needsAllFounders() ? "" : ", including every running node,";
         report(
                 (arrival.join() == null
-                                ? "Waiting for a member, or for " + founders
-                                        + " of the new nodes listed in cluster.peers" + running + ": "
+                                ? "Waiting to find an existing cluster, or for " + founders
+                                        + " of the new nodes in cluster.peers" + running + " to form a new one: "
                                 : "Waiting to join the cluster: ")
                         + wait.why(),
                 !wait.mayTakeLong());

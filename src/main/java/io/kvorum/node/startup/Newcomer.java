@@ -22,7 +22,7 @@ import java.util.List;
  */
 final class Newcomer {
     private static final String WAITS =
-            "The node is new and has not found its cluster yet; its log says what it is waiting for";
+            "The node is new and has not found its cluster yet. Check its log to see what it is waiting for";
 
     private final KvorumConfig config;
     private final Topology configured;

@@ -61,9 +61,9 @@ public final class StartingFiles {
         if (!stored.isEmpty()) {
             throw new StorageException(
                     StorageException.Kind.WRONG_CLUSTER,
-                    "The cluster expects " + id
-                            + " to be an empty joining node, but its data directory contains keys. Start with an empty --data-dir, and"
-                            + " copy the keys with kvorum export and kvorum import");
+                    "Node " + id
+                            + " cannot join the cluster because its data directory already contains keys. Start with an empty --data-dir,"
+                            + " and copy the keys with \"kvorum export\" and \"kvorum import\"");
         }
         stored.directory().deleteDurably(StateFile.VOTER);
     }

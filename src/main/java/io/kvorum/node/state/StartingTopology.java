@@ -38,14 +38,14 @@ final class StartingTopology {
         for (Member member : config.cluster().peers()) {
             if (topology.lastKnown(member.id()).isEmpty()) {
                 LOG.info(
-                        "{} is in cluster.peers but is not a member; it will become one when it starts and asks to join",
+                        "Peer {} is listed in cluster.peers but is not a member yet. It will be added when it starts and asks to join",
                         member);
             }
         }
         if (!topology.isNode(self.id())) {
             LOG.warn(
-                    "{} has left the cluster: it holds no replicas and only forwards requests; start with --join to rejoin, on an"
-                            + " empty directory unless it left recently",
+                    "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, restart it"
+                            + " with --join. Use an empty data directory unless the node left recently",
                     self.id());
         }
         return topology;

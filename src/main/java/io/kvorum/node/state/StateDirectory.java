@@ -42,9 +42,9 @@ public final class StateDirectory {
         try (InputStream in = disk.read(file.name())) {
             return Optional.of(file.decoder().decode(in.readAllBytes()));
         } catch (MalformedRecordException e) {
-            String damage = file.name() + " is damaged (" + e.getMessage() + ")";
+            String damage = file.name() + " is corrupt (" + e.getMessage() + ")";
             if (file.onDamage() == StateFile.OnDamage.WARN) {
-                LOG.warn("{}; {}", damage, file.withoutIt());
+                LOG.warn("{}. {}", damage, file.withoutIt());
             } else {
                 refuseOrSetAside(file, "The member list in " + damage, e);
             }
@@ -56,14 +56,14 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Move the file away, or start once with --salvage, which sets it aside: "
+                    damage + ". Move the file away, or start once with --salvage to set it aside. "
                             + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();
         disk.rename(file.name(), aside);
         disk.syncDirectory();
-        setAside.add(damage + ". It was set aside as " + aside + ": " + file.withoutIt());
+        setAside.add(damage + ". It was set aside as " + aside + ". " + file.withoutIt());
     }
 
     boolean exists(StateFile<?> file) throws IOException {

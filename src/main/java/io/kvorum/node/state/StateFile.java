@@ -21,7 +21,7 @@ public record StateFile<T>(
     /** The last known member list. */
     public static final StateFile<Topology> TOPOLOGY = memberList(
             "cluster.json",
-            "the node then gets the member list from its configured peers; if it has none, start it with --join <member>");
+            "The node will then get the member list from its configured peers. If no peers are configured, start it with --join <member>");
 
     /**
      * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
@@ -29,21 +29,28 @@ public record StateFile<T>(
      */
     public static final StateFile<Topology> SETTLED = memberList(
             "settled.json",
-            "the node then receives its key ranges from the other members before it serves reads of them");
+            "The node will then copy its key ranges from the other members before it serves reads for them");
 
     /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
     public static final StateFile<Lives> LIVES = dispensable(
             "lives.json",
             Lives::toJson,
             Lives::fromJson,
-            "the other members will determine whether this node has lost data");
+            "The other members will determine whether this node has lost data. No action is needed");
 
-    public static final StateFile<VoterState> VOTER =
-            dispensable("voters.json", VoterCodec::encode, VoterCodec::state, "this node continues as a new voter");
+    public static final StateFile<VoterState> VOTER = dispensable(
+            "voters.json",
+            VoterCodec::encode,
+            VoterCodec::state,
+            "This node has lost its Paxos voter state and will be added again as a new voter."
+                    + " No action is needed unless \"kvorum cluster status\" shows that conditional writes are blocked");
 
     /** The settings by which the keys in the directory were spread over the cluster. */
     static final StateFile<Placement> PLACEMENT = dispensable(
-            "placement.json", StateFile::encode, StateFile::placement, "the node falls back to its configuration");
+            "placement.json",
+            StateFile::encode,
+            StateFile::placement,
+            "The node will use quorum.n and cluster.vnodes from its configuration");
 
     public interface Decoder<T> {
         T decode(byte[] content) throws MalformedRecordException;
@@ -66,7 +73,7 @@ public record StateFile<T>(
                 "levels.json",
                 Levels::toJson,
                 content -> Levels.fromJson(content, current.node(), current.own()),
-                "the other members will report their levels again");
+                "The other members will report their protocol levels again. No action is needed");
     }
 
     private static StateFile<Topology> memberList(String name, String withoutIt) {

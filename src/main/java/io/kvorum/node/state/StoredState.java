@@ -89,7 +89,7 @@ public record StoredState(
         int held = most == null ? build : (int) Math.min(build, most);
         if (held < required) {
             LOG.warn(
-                    "cluster.maxLevel is {} but has no effect: this node has already confirmed that all members support level {}",
+                    "Ignoring cluster.maxLevel={}: this node has already committed to protocol level {}, which all members support",
                     held,
                     required);
         }

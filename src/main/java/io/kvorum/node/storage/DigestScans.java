@@ -79,7 +79,8 @@ final class DigestScans {
         Scan scan = request.buckets() == null ? scans.get(request.scan()) : open(request.buckets());
         if (scan == null) {
             throw new KvorumException(
-                    FailureCode.INVALID_REQUEST, "The scan " + request.scan() + " no longer exists; start a new one");
+                    FailureCode.INVALID_REQUEST,
+                    "Digest scan " + request.scan() + " no longer exists; start a new scan");
         }
         scan.expiry.cancel();
         scan.expiry = scheduler.after(IDLE_MILLIS, () -> scans.remove(scan.number));

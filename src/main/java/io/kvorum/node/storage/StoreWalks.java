@@ -97,7 +97,7 @@ final class StoreWalks {
             }
         }
         throw new KvorumException(
-                FailureCode.INVALID_REQUEST, "The cursor " + asked.cursor() + " no longer exists; start again");
+                FailureCode.INVALID_REQUEST, "Cursor " + asked.cursor() + " no longer exists; restart the scan");
     }
 
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {

@@ -61,6 +61,6 @@ class DigestScansTest {
 
         assertThat(awaited(scans.next(SECTIONS)).records()).isPositive();
         assertThatThrownBy(() -> scans.next(new BucketDigests.Request(null, first)))
-                .hasMessageContaining("start a new one");
+                .hasMessageContaining("start a new scan");
     }
 }
