@@ -229,7 +229,7 @@ class SecuredCommandsTest extends CliTest {
     @Test
     void a_wait_ends_when_a_member_refuses() {
         assertThatThrownBy(() -> awaitMember(nodes.address("node1"), "shop"))
-                .hasMessageContaining("node1 cannot be asked");
+                .hasMessageContaining("progress on node1 cannot be checked");
     }
 
     @Test

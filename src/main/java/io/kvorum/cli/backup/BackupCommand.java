@@ -36,13 +36,13 @@ import picocli.CommandLine.Parameters;
             "0:the backup is complete",
             "1:the file could not be written, or the account may not read all keys",
             ExitStatusHelp.USAGE,
-            "3:with --partial: the backup was written, but may be missing keys",
+            "3:a partial backup was written (--partial) and may be missing keys",
             "4:the cluster cannot list keys until its upgrade is complete",
             "5:no node or too few replicas responded; no backup was written"
         },
         footer = {
             "%nThe file has a temporary name until it is complete.",
-            "A new file is readable only by its owner; a replaced file keeps its mode.",
+            "Only the owner can read a new file. A replaced file keeps its permissions.",
             "%nExamples:",
             "  kvorum backup monday.backup",
             "  kvorum backup users.backup --prefix user:",
@@ -55,7 +55,10 @@ public final class BackupCommand extends ClientCommand {
     private static final String STANDARD_OUTPUT = "-";
     private static final int DEFAULT_KEEP = 7;
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "Output file; - or none means standard output.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Output file. If omitted or \"-\", writes to standard output.")
     private String file = STANDARD_OUTPUT;
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Back up only keys with this prefix.")
@@ -64,19 +67,19 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Write a timestamped backup to this directory, verify it, then remove old ones.")
+            description = "Write a timestamped backup to this directory, verify it, then remove old backups.")
     private String directory;
 
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "With --dir: number of this cluster's backups to keep (default " + DEFAULT_KEEP + ").")
+            description = "With --dir, how many backups of this cluster to keep (default " + DEFAULT_KEEP + ").")
     private Integer keep;
 
     @Option(
             names = "--metrics-file",
             paramLabel = "FILE",
-            description = "With --dir: write the time of the newest backup to this file, for Prometheus's"
+            description = "With --dir, write the time of the newest backup to this file for the Prometheus"
                     + " node_exporter.")
     private String metricsFile;
 
@@ -85,8 +88,8 @@ public final class BackupCommand extends ClientCommand {
 
     @Option(
             names = "--partial",
-            description = "If some keys have too few replicas, back up what the available nodes have, and mark the"
-                    + " backup as partial. Never overwrites a file.")
+            description = "If too few replicas respond for some keys, back up what the available nodes have, and mark"
+                    + " the backup as partial. Never overwrites a file.")
     private boolean partial;
 
     /** Of the backup that was written. */
@@ -105,15 +108,15 @@ public final class BackupCommand extends ClientCommand {
             return;
         }
         if (keep != null || metricsFile != null) {
-            throw usage("--keep and --metrics-file need --dir");
+            throw usage("--keep and --metrics-file require --dir");
         }
         boolean toFile = !file.equals(STANDARD_OUTPUT);
         if (partial && toFile && Files.isRegularFile(TypedPath.of(file))) {
-            throw usage(file + " exists, and a partial backup must not replace a complete one; choose another name");
+            throw usage(file + " already exists, and --partial never overwrites a file. Choose another name");
         }
         askOften(r.applied(
                 this::quorum,
-                "--partial backs up what the available nodes have",
+                "Use --partial to back up from the available nodes",
                 cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
                     if (toFile) {
                         toFile(cluster);
@@ -128,20 +131,22 @@ public final class BackupCommand extends ClientCommand {
 
     private void toDirectory() {
         if (directory.isEmpty() || !file.equals(STANDARD_OUTPUT)) {
-            throw usage("--dir needs a directory, and cannot be combined with FILE because it names the file itself");
+            throw usage(
+                    "--dir requires a directory and cannot be combined with FILE, because the file name is generated");
         }
         if (partial) {
-            throw usage("A partial backup must not rotate out a complete one; specify FILE instead of --dir");
+            throw usage("--partial cannot be combined with --dir, because rotation could then delete a complete"
+                    + " backup. Specify FILE instead");
         }
         int count = Objects.requireNonNullElse(keep, DEFAULT_KEEP);
         if (count < 1) {
-            throw usage("--keep must be at least 1, found " + count);
+            throw usage("--keep must be at least 1, got " + count);
         }
         // Also before the run, so that a job which never succeeds has a metric to alert on.
         writeMetrics(null);
         askOften(r.applied(
                 this::quorum,
-                "backup FILE --partial backs up what the available nodes have",
+                "Run \"kvorum backup FILE --partial\" to back up from the available nodes",
                 cluster -> FileFailures.named("Writing to", directory, () -> {
                     Backup added = BackupDirectory.of(directory).add(out -> backup(cluster, out), count, this::warn);
                     writeMetrics(added);
@@ -200,9 +205,9 @@ public final class BackupCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
-                    "A backup needs all keys" + Writing.under(prefix)
+                    "A backup must read all keys" + Writing.under(prefix)
                             + ", but this account may read only some. Use an account created with --read '" + prefix
-                            + "', or a --prefix that this one may read");
+                            + "', or a --prefix that the current account may read");
         });
         if (partial) {
             cluster.acceptTooFewReplicas();
@@ -234,7 +239,8 @@ public final class BackupCommand extends ClientCommand {
         if (before.isKnown() && after.isKnown() && !before.equals(after)) {
             throw new IOException(
                     "the cluster's id changed from " + before.id() + " to " + after.id()
-                            + " during the backup; check that the nodes have their data, and that --server names only one cluster");
+                            + " during the backup. Check that no node has lost its data, and that all --server"
+                            + " addresses belong to the same cluster");
         }
     }
 }

@@ -69,7 +69,7 @@ final class BackupDirectory {
         List<Backup> candidates = of(typed).candidates(warning -> console.tell("warning: " + warning));
         if (candidates.size() > 1) {
             Backup.table(candidates).takeLines().forEach(console::tell);
-            throw new IOException(doubt(candidates) + "; specify one of the files above");
+            throw new IOException(doubt(candidates) + ". Specify one of the files above");
         }
         return announce(typed, candidates, console).get(0);
     }
@@ -83,7 +83,7 @@ final class BackupDirectory {
 
     private static boolean isDirectory(String typed) throws IOException {
         if (typed.isEmpty()) {
-            throw new IOException("the name is empty; specify a file or a directory");
+            throw new IOException("the path is empty. Specify a file or a directory");
         }
         return !Input.isStandardInput(typed) && Files.isDirectory(TypedPath.of(typed));
     }
@@ -92,31 +92,32 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        console.tell((paths.size() == 1 ? "the newest backup is " : "the candidates for a restore are ")
+        console.tell((paths.size() == 1 ? "the newest backup is " : "found several backups you may want to restore: ")
                 + String.join(", ", paths));
         return paths;
     }
 
     private static String doubt(List<Backup> candidates) {
         if (!candidates.stream().allMatch(Backup::isReadable)) {
-            return "its newest backup cannot be read";
+            return "the newest backup in the directory cannot be read";
         }
         if (candidates.stream().map(Backup::prefix).distinct().count() > 1) {
-            return "it holds backups of different prefixes";
+            return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "more than half of the keys disappeared between its backups";
+            return "more than half of the keys disappeared between backups, so you may want an older backup";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
-                ? "it holds backups of different clusters, or of a cluster that was recreated"
-                : "some of its backups do not name their cluster";
+                ? "the directory contains backups of different clusters, or of a cluster that was recreated"
+                : "some backups in the directory do not record which cluster they came from";
     }
 
     /** The backups that a restore of this directory could mean, oldest first; at least one. */
     List<Backup> candidates(Consumer<String> warn) throws IOException {
         List<Backup> all = list();
         if (all.isEmpty()) {
-            throw new IOException("it is a directory with no backups from kvorum backup --dir; specify a file");
+            throw new IOException(
+                    "the directory contains no backups written by \"kvorum backup --dir\". Specify a file");
         }
         Set<Backup> candidates = new HashSet<>(Set.of(all.get(all.size() - 1)));
         for (Backup backup : all) {
@@ -212,7 +213,8 @@ final class BackupDirectory {
         all.stream()
                 .filter(backup -> !backup.isReadable())
                 .forEach(
-                        backup -> warn.accept(backup.name() + " cannot be read, so it is neither counted nor removed"));
+                        backup -> warn.accept(backup.name() + " cannot be read, so it does not count towards --keep"
+                                + " and will not be removed"));
         if (!added.isReadable()) {
             return;
         }
@@ -224,7 +226,8 @@ final class BackupDirectory {
                 .filter(backup -> !expired.contains(backup))
                 .forEach(backup ->
                         warn.accept("more than half of the keys disappeared after " + backup.name() + ", which holds "
-                                + Writing.keys(backup.keys()) + " and is kept; delete it if that was intended"));
+                                + Writing.keys(backup.keys()) + ". That backup is kept; delete it if the keys were"
+                                + " removed on purpose"));
         warnOfOtherOrigins(older, added, warn);
     }
 
@@ -236,11 +239,11 @@ final class BackupDirectory {
         if (others > 0) {
             warn.accept(
                     added.origin().isKnown()
-                            ? "backups of other or unknown clusters are never removed, and this directory"
-                                    + " has " + others
-                                    + "; see kvorum backups list, and delete those you no longer need"
-                            : "no backups are removed, because GET /cluster/ranges returned no cluster id;"
-                                    + " upgrade the nodes, and until then delete old backups manually");
+                            ? "backups of other or unknown clusters are never removed automatically (" + others
+                                    + " in this directory). Run \"kvorum backups list\" and delete any you no longer"
+                                    + " need"
+                            : "old backups were not removed, because GET /cluster/ranges returned no cluster id."
+                                    + " Upgrade the nodes. Until then, delete old backups manually");
         }
     }
 

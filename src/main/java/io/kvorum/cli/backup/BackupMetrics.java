@@ -19,7 +19,7 @@ final class BackupMetrics {
         String labels = label("directory", directory) + (prefix.isEmpty() ? "" : "," + label("prefix", prefix));
         boolean isNew = !Files.exists(file);
         try (FileReplacement replacement = FileReplacement.unlocked(file)) {
-            replacement.commit("# HELP " + LAST_SUCCESS + " When the newest backup began; 0 if there is none.\n"
+            replacement.commit("# HELP " + LAST_SUCCESS + " Start time of the newest backup, or 0 if there is none.\n"
                     + "# TYPE " + LAST_SUCCESS + " gauge\n"
                     + LAST_SUCCESS + "{" + labels + "} " + lastSuccess.getEpochSecond() + "\n");
         }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 /** Commands for backup files. The image has no ls, cat or sleep, so these also get a backup out of a pod. */
 @Command(
         name = "backups",
-        description = "List, verify and copy backup files, offline.",
+        description = "List, verify and copy backup files. Works offline.",
         exitCodeList = {"0:done", BackupsCommand.UNREADABLE, ExitStatusHelp.USAGE, "3:the backup is partial"},
         footer = {
             "%nExamples:",
@@ -27,13 +27,13 @@ import picocli.CommandLine.Spec;
             "  kvorum backups verify latest.backup"
         })
 public final class BackupsCommand {
-    static final String UNREADABLE = "1:the backup is missing, damaged or cannot be read";
+    static final String UNREADABLE = "1:the backup is missing, corrupt or unreadable";
     static final String PATH =
-            "A backup file, a backup --dir directory (uses its newest backup), or - for standard input.";
+            "A backup file, a directory of backups (the newest is used), or \"-\" for standard input.";
 
     @Command(
             name = "list",
-            description = "List the backups written by backup --dir, oldest first.",
+            description = "List the backups written by \"kvorum backup --dir\", oldest first.",
             exitCodeList = {"0:the backups were listed", "1:the directory cannot be read", ExitStatusHelp.USAGE},
             footer = {"%nExample:", "  kvorum backups list /backups"})
     public static final class Listing implements Runnable {
@@ -126,14 +126,14 @@ public final class BackupsCommand {
 
     @Command(
             name = "sleep",
-            description = "Sleep, to keep a pod that mounts the backups alive for kubectl exec.",
+            description = "Sleep for TIME. Keeps a pod running so that you can access its backups with kubectl exec.",
             exitCodeList = {"0:the time has elapsed", ExitStatusHelp.USAGE, "143:terminated by SIGTERM"},
             footer = {"%nExample:", "  kvorum backups sleep 1h"})
     public static final class Sleep implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(paramLabel = "TIME", description = "How long: 30m, 1h, or a number of seconds.")
+        @Parameters(paramLabel = "TIME", description = "How long to sleep, such as 30m, 1h or a number of seconds.")
         private String time;
 
         @Override

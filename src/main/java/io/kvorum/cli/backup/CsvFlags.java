@@ -12,25 +12,31 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code import} that say how a table is read. */
 final class CsvFlags {
-    @Option(names = "--key-column", paramLabel = "NAME", description = "CSV column of keys (default key).")
+    @Option(
+            names = "--key-column",
+            paramLabel = "NAME",
+            description = "CSV column containing the keys (default \"key\").")
     private String key;
 
-    @Option(names = "--value-column", paramLabel = "NAME", description = "CSV column of values (default value).")
+    @Option(
+            names = "--value-column",
+            paramLabel = "NAME",
+            description = "CSV column containing the values (default \"value\").")
     private String value;
 
-    @Option(names = "--ttl-column", paramLabel = "NAME", description = "CSV column of TTLs.")
+    @Option(names = "--ttl-column", paramLabel = "NAME", description = "CSV column containing the TTLs.")
     private String ttl;
 
-    @Option(names = "--expires-column", paramLabel = "NAME", description = "CSV column of expiry times.")
+    @Option(names = "--expires-column", paramLabel = "NAME", description = "CSV column containing the expiry times.")
     private String expires;
 
-    @Option(names = "--type-column", paramLabel = "NAME", description = "CSV column of content types.")
+    @Option(names = "--type-column", paramLabel = "NAME", description = "CSV column containing the content types.")
     private String type;
 
     @Option(
             names = "--ignore-column",
             paramLabel = "NAME",
-            description = "CSV column to skip without a warning, even if it has a name like TTL; repeatable.")
+            description = "Skip this CSV column without a warning. Can be repeated.")
     private List<String> ignored = new ArrayList<>();
 
     @Option(

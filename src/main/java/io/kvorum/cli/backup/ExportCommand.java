@@ -33,16 +33,16 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
-        description = "Export keys and values as JSON lines, for kvorum import.",
+        description = "Export keys and values as JSON lines, which \"kvorum import\" can read.",
         exitCodeList = {
             "0:all keys that the account may read were written",
-            "1:rejected by the node, or the file could not be written or resumed",
+            "1:the node rejected the request, or the file could not be written or resumed",
             ExitStatusHelp.USAGE,
             "4:the cluster cannot list keys until its upgrade is complete",
             "5:no node or too few replicas responded; continue with --resume"
         },
         footer = {
-            "%nA new file is readable only by its owner; a replaced file keeps its mode.",
+            "%nOnly the owner can read a new file. A replaced file keeps its permissions.",
             "%nExamples:",
             "  kvorum export keys.ndjson",
             "  kvorum export --prefix user: | jq -r .key",
@@ -51,7 +51,10 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand extends ClientCommand {
     private static final String STANDARD_OUTPUT = "-";
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "Output file; - or none means standard output.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Output file. If omitted or \"-\", writes to standard output.")
     private String file = STANDARD_OUTPUT;
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only keys with this prefix.")
@@ -71,11 +74,11 @@ public final class ExportCommand extends ClientCommand {
     protected void execute() {
         boolean toFile = !file.equals(STANDARD_OUTPUT);
         if (resume && !toFile) {
-            throw usage("--resume needs the FILE of the interrupted export");
+            throw usage("--resume requires the FILE of the interrupted export");
         }
         askOften(r.applied(
                 this::quorum,
-                "--r one exports what the available nodes have",
+                "Use \"--r one\" to export from the available nodes",
                 cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
                     if (toFile) {
                         toFile(cluster);
@@ -90,7 +93,7 @@ public final class ExportCommand extends ClientCommand {
         ResumePoint begin = resume && Files.exists(path) ? ResumePoint.find(path) : ResumePoint.BEGINNING;
         if (begin.lastKey() != null && !begin.lastKey().startsWith(prefix)) {
             throw usage(file + " contains keys that do not begin with \"" + prefix
-                    + "\"; use the same --prefix as the interrupted export");
+                    + "\". Use the same --prefix as the interrupted export");
         }
         try (FileChannel channel = OwnerOnly.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             Sink lines = lines(Terminal.guarded(Channels.newOutputStream(channel), path));
@@ -110,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
                     .tell("warning: " + file
-                            + " is missing keys that sort before its first key. If it was started with another"
-                            + " --prefix, export again without --resume");
+                            + " is missing keys that sort before its first key. If the export was started with a"
+                            + " different --prefix, export again without --resume");
         }
     }
 

@@ -23,17 +23,17 @@ import picocli.CommandLine.Parameters;
         description = "Import keys from a file. Safe to repeat.",
         exitCodeList = {
             "0:all keys were written, except expired ones",
-            "1:the file is unreadable or ambiguous; or, with the code not_taken, some entries were"
-                    + " rejected and the rest written",
+            "1:the file is unreadable or ambiguous, or some entries were rejected and the rest written (error code"
+                    + " not_taken)",
             ExitStatusHelp.USAGE,
             "5:the cluster stopped accepting writes; some may have been applied. Run the import again"
         },
         footer = {
-            "%nFormats, detected from the content, which may be gzipped:",
+            "%nFormats (detected automatically; the file may be gzipped):",
             "  records  {\"key\": \"hello\", \"value\": \"world\"}, one per line or in an array",
             "  object   {\"hello\": \"world\", \"answer\": 42}",
-            "  list     the output of list --values -o json",
-            "  csv      a table with a header that names the columns key and value",
+            "  list     the output of kvorum list --values -o json",
+            "  csv      a table whose header has the columns \"key\" and \"value\"",
             "  etcd     the output of etcdctl get --prefix \"\" -w json",
             "  consul   the output of consul kv export",
             "%nExamples:",
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "  consul kv export | kvorum import -"
         })
 public final class ImportCommand extends ClientCommand {
-    @Parameters(paramLabel = "FILE", description = "Input file; - reads standard input.")
+    @Parameters(paramLabel = "FILE", description = "Input file, or \"-\" for standard input.")
     private String file;
 
     @Option(
@@ -56,7 +56,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "The file's format, if it is ambiguous: ${COMPLETION-CANDIDATES}.")
+            description = "The file's format, if it cannot be detected: ${COMPLETION-CANDIDATES}.")
     private FileFormat format;
 
     @Mixin
@@ -65,18 +65,19 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--time-zone",
             paramLabel = "ZONE",
-            description = "Time zone for expiry times that have none: UTC, +01:00 or Europe/Berlin.")
+            description = "Time zone for expiry times that do not specify one, such as UTC, +01:00 or Europe/Berlin.")
     private ZoneId zone;
 
     @Option(
             names = "--ttl-unit",
             paramLabel = "s|ms",
-            description = "The unit of a TTL that is a bare number (default s; ms for a column like pttl or ttl_ms).")
+            description = "Unit for TTLs given as plain numbers. Defaults to s, or to ms if --ttl-column has a name"
+                    + " like pttl or ttl_ms.")
     private ExpiryItems.TtlUnit ttlUnit;
 
     @Option(
             names = "--partial",
-            description = "Accept list or etcd output that is partial, or was truncated by --limit.")
+            description = "Accept \"kvorum list\" or etcdctl output that is incomplete or was cut off by --limit.")
     private boolean partial;
 
     @Option(names = "--empty-values", description = "Accept etcd output without values, and store empty values.")

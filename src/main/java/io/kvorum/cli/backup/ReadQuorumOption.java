@@ -15,8 +15,8 @@ final class ReadQuorumOption {
     @Option(
             names = "--r",
             paramLabel = "R",
-            description = "Read quorum: a number, one, quorum or all. With one, a single surviving replica is enough,"
-                    + " but any writes it missed are left out.")
+            description = "Read quorum: a number, \"one\", \"quorum\" or \"all\". With \"one\", a single surviving"
+                    + " replica is enough, but any writes it missed are left out.")
     private String text;
 
     /**
@@ -35,7 +35,7 @@ final class ReadQuorumOption {
                 if (r != null || !e.codeText().equals(FailureCode.READ_QUORUM_UNAVAILABLE.code())) {
                     throw e;
                 }
-                throw new CliException(Failures.exitStatus(e), e.codeText(), e.detail() + "; " + advice);
+                throw new CliException(Failures.exitStatus(e), e.codeText(), e.detail() + ". " + advice);
             }
         };
     }

@@ -25,17 +25,17 @@ import picocli.CommandLine.Parameters;
         description = "Restore keys from a backup into a running cluster.",
         exitCodeList = {
             "0:all requested keys were written, except expired ones",
-            "1:the backup is damaged or unreadable, a directory has several candidates, or some keys"
+            "1:the backup is corrupt or unreadable, the directory has several backups to choose from, or some keys"
                     + " were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
-            "4:the cluster has keys and neither --missing-only nor --overwrite was given, or it is being upgraded",
+            "4:the cluster is being upgraded, or already has keys and neither --missing-only nor --overwrite was given",
             "5:the cluster stopped accepting writes; some may have been applied. Run the restore again"
                     + " with --missing-only or --overwrite"
         },
         footer = {
             "%nA file is verified in full before anything is written, and rejected if it is",
-            "damaged or modified. Standard input is verified line by line as it is",
+            "corrupt or modified. Standard input is verified line by line as it is",
             "restored. Expired values are skipped.",
             "%nExamples:",
             "  kvorum restore monday.backup",
@@ -55,14 +55,14 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only keys that have no value, keeping concurrent writes. As after any conditional"
-                    + " write, the restored keys then need a majority.")
+            description = "Restore only keys that are missing from the cluster, without overwriting concurrent writes."
+                    + " Uses conditional writes, so later requests for these keys need a majority of replicas.")
     private boolean missingOnly;
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Restore only keys with this prefix. The cluster may have other keys.")
+            description = "Restore only keys with this prefix. Other keys in the cluster are left unchanged.")
     private String prefix;
 
     @Option(names = "--dry-run", description = "Count what would be restored, and write nothing.")
@@ -78,10 +78,11 @@ public final class RestoreCommand extends ClientCommand {
     @Override
     protected void execute() {
         if (overwrite && missingOnly) {
-            throw usage("--overwrite replaces existing values and --missing-only keeps them; specify only one");
+            throw usage("--overwrite cannot be combined with --missing-only. Use --overwrite to replace existing"
+                    + " values, or --missing-only to keep them");
         }
         if ("".equals(prefix)) {
-            throw usage("--prefix is empty, perhaps from an unset variable; omit it to restore all keys");
+            throw usage("--prefix is empty (is a shell variable unset?). Omit it to restore all keys");
         }
         askOften(cluster -> FileFailures.named("Restoring", Input.name(file), () -> {
             String source = BackupDirectory.resolve(file, console());
@@ -128,7 +129,8 @@ public final class RestoreCommand extends ClientCommand {
 
     private static String narrower(String wanted, String held) throws IOException {
         if (!wanted.startsWith(held) && !held.startsWith(wanted)) {
-            throw new IOException("it holds only keys" + Writing.under(held) + ", so none" + Writing.under(wanted));
+            throw new IOException("the backup contains only keys" + Writing.under(held) + ", so it has no keys"
+                    + Writing.under(wanted));
         }
         return wanted.startsWith(held) ? wanted : held;
     }
@@ -139,7 +141,7 @@ public final class RestoreCommand extends ClientCommand {
                     Exit.CONFLICT,
                     "not_empty",
                     "The cluster already has keys" + Writing.under(scope)
-                            + ", so nothing was written; use --missing-only to keep their values, or --overwrite"
+                            + ", so nothing was written. Use --missing-only to keep their values, or --overwrite"
                             + " to replace them from the backup");
         }
         if (first.partial()) {
@@ -148,7 +150,7 @@ public final class RestoreCommand extends ClientCommand {
                     FailureCode.FORBIDDEN.code(),
                     "Nothing was written: this account may read only some keys, so it cannot check that"
                             + " the cluster is empty. Use an account created with --read '' --write '', a --prefix"
-                            + " that this one may read, or --overwrite");
+                            + " that the current account may read, or --overwrite");
         }
     }
 
@@ -156,7 +158,7 @@ public final class RestoreCommand extends ClientCommand {
         if (dryRun) {
             return "Nothing was written";
         }
-        return "The rest was not restored; rerun with " + (missingOnly ? "the same options" : "--overwrite")
+        return "The remaining keys were not restored. Rerun with " + (missingOnly ? "the same options" : "--overwrite")
                 + " to start from the beginning";
     }
 
@@ -168,7 +170,7 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {
-        String only = scope.isEmpty() ? "" : ", only those" + Writing.under(scope);
+        String only = scope.isEmpty() ? "" : ", only keys" + Writing.under(scope);
         if (backup.isIncomplete()) {
             return only + ", from a partial backup: keys may be missing";
         }

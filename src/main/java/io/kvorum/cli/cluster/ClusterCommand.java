@@ -95,8 +95,8 @@ public final class ClusterCommand {
             List<String> joining = LayoutText.ids(answer, "joining");
             if (!joining.isEmpty()) {
                 console()
-                        .tell("joining, not yet members: " + String.join(", ", joining)
-                                + "; see kvorum cluster status");
+                        .tell("nodes still joining (not yet members): " + String.join(", ", joining)
+                                + ". Run \"kvorum cluster status\" for details");
             }
         }
     }
@@ -120,7 +120,10 @@ public final class ClusterCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The new member's id.")
         private String id;
 
-        @Parameters(index = "1", paramLabel = "ADDRESS", description = "The host:port at which other members reach it.")
+        @Parameters(
+                index = "1",
+                paramLabel = "ADDRESS",
+                description = "The host:port at which other members reach the new node.")
         private String address;
 
         public Join(Console console) {
@@ -129,7 +132,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            change(client -> client.join(id, address), "the next change is safe");
+            change(client -> client.join(id, address), "it is safe to make the next change");
         }
     }
 
@@ -162,9 +165,9 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after most voters were lost.",
-                "You confirm that no node outside the member list is running, or will ever run again"
-                        + " with its data. Otherwise two clients can both win the same conditional write."
+                "Resume conditional writes after losing a majority of the Paxos voters (the nodes that decide them).",
+                "Run this only if every node outside the member list is stopped and will never restart with its data."
+                        + " If such a node does run, two conflicting conditional writes can both succeed."
             },
             exitCodeList = {
                 "0:the members are confirmed",
@@ -187,7 +190,7 @@ public final class ClusterCommand {
 
     @Command(
             name = "ring",
-            description = "Show each member's share of the ring; -o json lists every token.",
+            description = "Show each member's share of the hash ring. Use \"-o json\" to list every token.",
             exitCodeList = {
                 "0:the ring was printed",
                 ExitStatusHelp.REFUSED,

@@ -20,7 +20,7 @@ final class ExplainText {
         parts.add(notes(answer));
         parts.add(walk("Clockwise from the key's hash " + answer.getLong("hash"), answer.getJsonObject("present")));
         if (answer.getJsonObject("next") != null) {
-            parts.add(walk("After the move", answer.getJsonObject("next")));
+            parts.add(walk("After the layout change", answer.getJsonObject("next")));
         }
         parts.removeIf(String::isEmpty);
         return String.join("\n\n", parts);
@@ -75,14 +75,14 @@ final class ExplainText {
             if (record != null) {
                 String promise = record.getString("promise");
                 lines.add(
-                        node + " has the clock " + record.getJsonObject("clock").encode()
-                                + (promise == null ? "" : " and the promise " + promise));
+                        node + " has vector clock " + record.getJsonObject("clock").encode()
+                                + (promise == null ? "" : " and Paxos promise " + promise));
             } else if (replica.getString("detail") != null) {
                 lines.add(node + " did not report what it holds: " + replica.getString("detail"));
             }
         }
         for (JsonObject hint : objects(answer, "hints")) {
-            lines.add(hint.getString("keeper") + " keeps a hint for " + hint.getString("replica"));
+            lines.add(hint.getString("keeper") + " holds an undelivered write (hint) for " + hint.getString("replica"));
         }
         for (JsonObject silent : objects(answer, "hintsUnknown")) {
             lines.add(silent.getString("node") + " did not report its hints ("

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "0:the node is ready for requests",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "5:the node is not ready, or does not respond"
+            "5:the node is not ready or not responding"
         },
         footer = {
             "%nExamples:",
@@ -35,7 +35,7 @@ public final class HealthCommand extends ClientCommand {
     @Mixin
     private Format.Choice output;
 
-    @Option(names = "--ready", description = "Check only readiness, which needs no account.")
+    @Option(names = "--ready", description = "Check only readiness, which requires no authentication.")
     private boolean readyOnly;
 
     public HealthCommand(Console console) {
@@ -65,7 +65,7 @@ public final class HealthCommand extends ClientCommand {
             return Future.failedFuture(failure);
         }
         return client.ready().onSuccess(ready -> console()
-                .tell("The details need "
+                .tell("Showing readiness only. Health details require "
                         + (code == FailureCode.TLS_REQUIRED ? "https" : "an account with the monitor permission")));
     }
 

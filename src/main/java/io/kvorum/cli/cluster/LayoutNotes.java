@@ -58,7 +58,7 @@ final class LayoutNotes {
         }
         Boolean zone = tolerance.getBoolean("zone");
         return "the failure of any " + (nodes == 1 ? "one more node" : nodes + " more nodes")
-                + (zone == null ? "" : zone ? ", or of any one zone" : ", but not of every zone");
+                + (zone == null ? "" : zone ? ", or of any one zone" : ", but not necessarily of a whole zone");
     }
 
     private static String subject(List<String> requests) {

@@ -49,7 +49,8 @@ final class LayoutText {
                     Figures.size(node.getLong(store + "LimitBytes")));
         }
         return "From " + layout(plan.getJsonObject("from")) + "\nto   " + layout(plan.getJsonObject("to")) + "\n\n"
-                + table + "\n\n" + Figures.percent(plan.getDouble("copiesMoved")) + " of the copies move.";
+                + table + "\n\n" + Figures.percent(plan.getDouble("copiesMoved")) + " of the new layout's data must be"
+                + " copied.";
     }
 
     static String unchanged(JsonObject layout) {

@@ -56,15 +56,16 @@ final class MoveWait {
                 throw new CliException(
                         Exit.CONFLICT,
                         "cancelled",
-                        "The change was cancelled, or one of its nodes was removed. The layout is "
+                        "The layout change did not complete, because it was cancelled or a node involved in it was"
+                                + " removed. Current layout: "
                                 + LayoutText.layout(newest.getValue().getJsonObject("present")));
             }
             members.requireAccess(id -> newest == null);
             String now = state == State.UNHEARD
-                    ? "No node that knows of the change is responding"
+                    ? "None of the responding nodes has seen the change yet"
                     : detail(newest.getValue());
             if (waiting.isOver()) {
-                throw waiting.overdue("The change continues", "it has not finished. " + now);
+                throw waiting.overdue("The layout change is still in progress. " + now);
             }
             String summary = state == State.WANTED && newest.getValue().getValue("next") != null
                     ? summary(members.client(newest.getKey()))

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         name = "set",
         description = {
             "Change N, W, R, zones or members without downtime.",
-            "The nodes copy the keys, then switch to the new layout; all nodes must be up. Safe to"
+            "The nodes copy keys to their new replicas, then switch to the new layout. All nodes must be up. Safe to"
                     + " repeat. With --wait, the command retries while a node is down or has not yet asked to join."
         },
         exitCodeList = {
@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:a node id is unknown to the cluster",
-            "4:the data would not fit, or the change needs more nodes, conflicts with another one, or"
-                    + " was cancelled; or --cancel came too late",
+            "4:the data would not fit, there are too few nodes, the change conflicts with another change or was"
+                    + " cancelled, or it is too late to cancel",
             ExitStatusHelp.CHANGE_UNFINISHED
         },
         footer = {
@@ -54,13 +54,14 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--n",
             paramLabel = "N",
-            description = "Replicas of each key. Changing N resets W and R to majorities unless you specify them.")
+            description = "Number of replicas per key. Changing N resets W and R to majorities unless you specify"
+                    + " them.")
     private Integer n;
 
-    @Option(names = "--w", paramLabel = "W", description = "Replicas that must acknowledge a write.")
+    @Option(names = "--w", paramLabel = "W", description = "Number of replicas that must acknowledge a write.")
     private Integer w;
 
-    @Option(names = "--r", paramLabel = "R", description = "Replicas that must answer a read.")
+    @Option(names = "--r", paramLabel = "R", description = "Number of replicas that must answer a read.")
     private Integer r;
 
     @Option(
@@ -79,25 +80,26 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "ID,ID",
-            description = "Like --members, but adds no nodes: ignores ids that are neither members nor joining.")
+            description = "Like --members, but never adds nodes. Ignores ids that are neither members nor joining.")
     private String keep;
 
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "With --keep, for deployment tools: a file of the nodes deployed so far, as"
-                    + " id=host:port,id=host:port. Succeeds without contacting the cluster if --keep names"
-                    + " them all, or if the file does not exist yet in its directory.")
+            description = "File listing the deployed nodes as id=host:port,id=host:port, for deployment tools that use"
+                    + " --keep. The command succeeds without contacting the cluster if --keep includes all of these"
+                    + " nodes, or if the file is missing but its directory exists.")
     private String peersFile;
 
     @Option(
             names = "--dry-run",
-            description = "Change nothing; show what would move, and how full each node would get.")
+            description = "Show how much data would move and how full each node would get, without changing anything.")
     private boolean dryRun;
 
     @Option(
             names = "--cancel",
-            description = "Cancel the change: keep the current layout, and remove the joining nodes.")
+            description = "Cancel the layout change in progress. Keeps the current layout and removes any joining"
+                    + " nodes.")
     private boolean cancel;
 
     @Mixin
@@ -135,7 +137,7 @@ public final class SetCommand extends ClientCommand {
                             RawClient.http(session.vertx(), servers).cancelMove()));
             show(
                     view,
-                    "No change is in progress now. The layout is " + LayoutText.layout(view.getJsonObject("present"))
+                    "No change is in progress now. Current layout: " + LayoutText.layout(view.getJsonObject("present"))
                             + ".");
             return;
         }
@@ -145,7 +147,7 @@ public final class SetCommand extends ClientCommand {
                 if (goal != null && wait.isWanted()) {
                     new MoveWait(session, waiting, servers, goal).await();
                 } else if (goal != null) {
-                    console().tell("the change was accepted; kvorum cluster status shows its progress");
+                    console().tell("the change was accepted. Run \"kvorum cluster status\" to follow its progress");
                 }
             }
             return null;
@@ -159,13 +161,13 @@ public final class SetCommand extends ClientCommand {
             throw usage("--cancel cannot be combined with a change, --dry-run or --wait");
         }
         if (!cancel && !namesChange) {
-            throw usage("Specify what to change: --n, --w, --r, --zones, --members or --keep; or --cancel");
+            throw usage("Specify what to change (--n, --w, --r, --zones, --members or --keep), or use --cancel");
         }
         if (members != null && keep != null) {
             throw usage("Specify --members or --keep, not both");
         }
         if (peersFile != null && (keep == null || Stream.of(n, w, r, zones).anyMatch(Objects::nonNull))) {
-            throw usage("--peers-file needs --keep, and cannot be combined with other changes");
+            throw usage("--peers-file requires --keep and cannot be combined with other changes");
         }
         if (dryRun && wait.isWanted()) {
             throw usage("--dry-run cannot be combined with --wait");
@@ -208,7 +210,7 @@ public final class SetCommand extends ClientCommand {
                     throw new CliException(
                             Exit.ERROR,
                             e.codeText(),
-                            "The node runs an older version, which cannot change the layout; upgrade all nodes first");
+                            "The node runs an older version that cannot change the layout. Upgrade all nodes first");
                 }
                 if (!wait.isWanted() || !mayPass(e) || waiting.isOver()) {
                     throw e;
@@ -241,7 +243,7 @@ public final class SetCommand extends ClientCommand {
         if (goal.namesQuorum() && to.getInteger("w") + to.getInteger("r") <= to.getInteger("n")) {
             console()
                     .tell("warning: with " + LayoutText.quorum(to)
-                            + ", W + R does not exceed N: a read may miss an acknowledged write");
+                            + ", W + R does not exceed N, so a read may miss an acknowledged write");
         }
         if (!plan.getBoolean("fits")) {
             throw new CliException(Exit.CONFLICT, FailureCode.MEMBER_CONFLICT.code(), plan.getString("detail"));
@@ -266,7 +268,7 @@ public final class SetCommand extends ClientCommand {
             throw new CliException(
                     Exit.NOT_FOUND,
                     FailureCode.UNKNOWN_MEMBER.code(),
-                    "--keep names none of the cluster's nodes, which are " + String.join(", ", nodes));
+                    "--keep matches no node in the cluster. Known nodes: " + String.join(", ", nodes));
         }
         return kept.size() == nodes.size() ? null : kept;
     }

@@ -21,7 +21,7 @@ final class Settling {
         STARTING("is starting"),
         UNAWARE("has not seen the change yet"),
         RECEIVING("is receiving keys"),
-        ELECTING("is updating its voter list"),
+        ELECTING("is updating its list of Paxos voters"),
         DONE("");
 
         private final String words;
@@ -98,9 +98,10 @@ final class Settling {
      */
     String conclusion(String safe) {
         return hindrances.isEmpty()
-                ? "every member holds its keys; " + safe
-                : "every member holds its keys, but conditional writes are blocked. If you use them, keep"
-                        + " all nodes running, including those that left. " + String.join(" ", hindrances);
+                ? "all members have received their keys; " + safe
+                : "all members have received their keys, but conditional writes are blocked. If you use conditional"
+                        + " writes, keep all nodes running, including any that have left the cluster. "
+                        + String.join(" ", hindrances);
     }
 
     boolean isSilent(String id) {

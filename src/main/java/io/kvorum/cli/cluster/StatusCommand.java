@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
-        description = "Show each node's state, the progress of a move, and which failures the cluster can"
+        description = "Show each node's state, the progress of any layout change, and which failures the cluster can"
                 + " tolerate. Unresponsive nodes are shown as down.",
         exitCodeList = {
             "0:the status was printed, even if members are down or keys have no quorum",
@@ -74,7 +74,7 @@ public final class StatusCommand extends ClientCommand {
         if (read == 0 && write == 0) {
             return "";
         }
-        return "%n%nNo quorum for reads of %s of the keys, and for writes of %s: too few of their replicas respond."
+        return "%n%nToo few replicas are responding: %s of the keys have no read quorum, and %s have no write quorum."
                 .formatted(Figures.percent(read), Figures.percent(write));
     }
 
@@ -121,7 +121,7 @@ public final class StatusCommand extends ClientCommand {
             JsonObject node = (JsonObject) member;
             String detail = clockFault(node);
             if (detail != null) {
-                lines.append("%n%nCheck the clock of %s. %s".formatted(node.getString("id"), detail));
+                lines.append("%n%nCheck the clock on %s. %s".formatted(node.getString("id"), detail));
             }
         }
         return lines.toString();
@@ -131,7 +131,8 @@ public final class StatusCommand extends ClientCommand {
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         return silence != null && silence.contains("set the clocks")
-                ? "It differs so much from the queried node's clock that the two reject each other's" + " signatures."
+                ? "It differs so much from the queried node's clock that the two nodes reject each other's signed"
+                        + " requests."
                 : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 
@@ -147,7 +148,7 @@ public final class StatusCommand extends ClientCommand {
         }
         StringBuilder lines = new StringBuilder();
         byReason.forEach((reason, ids) ->
-                lines.append("%n%nConditional writes wait at %s. %s".formatted(String.join(", ", ids), reason)));
+                lines.append("%n%nConditional writes are blocked on %s. %s".formatted(String.join(", ", ids), reason)));
         return lines.toString();
     }
 
@@ -162,11 +163,12 @@ public final class StatusCommand extends ClientCommand {
             }
         }
         String groups = byDigest.entrySet().stream()
-                .map(group -> group.getKey() + " at " + String.join(", ", group.getValue()))
+                .map(group -> group.getKey() + " on " + String.join(", ", group.getValue()))
                 .collect(Collectors.joining("; "));
         return byDigest.size() < 2
                 ? ""
-                : "%n%nThe accounts differ: %s. Give all nodes the same access.accountsFile and jwt settings."
+                : "%n%nAccount settings differ between nodes (digests: %s). Give all nodes the same"
+                        + " access.accountsFile and jwt settings."
                         .formatted(groups);
     }
 
@@ -180,7 +182,7 @@ public final class StatusCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     e.codeText(),
-                    "The node runs an older version, which cannot report the cluster's status; use"
+                    "The node runs an older version that cannot report the cluster's status. Use"
                             + " --server host:port to try another node");
         }
     }

@@ -21,20 +21,21 @@ public final class WaitOption {
     @Option(
             names = "--wait",
             description =
-                    "Wait until every member holds its keys under the new member list, with progress on" + " stderr.")
+                    "Wait until every member has received the keys it now owns. Prints progress to stderr.")
     private boolean wanted;
 
     @Option(
             names = "--wait-seconds",
             paramLabel = "TIME",
             description =
-                    "Maximum time to wait before exiting with 5: 90, 5m, 1h30m (default " + DEFAULT_SECONDS + ").")
+                    "Maximum time to wait before exiting with status 5, such as 90 (seconds), 5m or 1h30m (default "
+                            + DEFAULT_SECONDS + ").")
     private String seconds;
 
     /** To be called before anything is changed. */
     void check() {
         if (mostSeconds() < 1) {
-            throw new ParameterException(command.commandLine(), "--wait-seconds must be at least 1, found " + seconds);
+            throw new ParameterException(command.commandLine(), "--wait-seconds must be at least 1, got " + seconds);
         }
     }
 

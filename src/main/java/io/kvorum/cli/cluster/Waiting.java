@@ -43,7 +43,7 @@ final class Waiting implements AutoCloseable {
             }
             members.requireAccess(now::isSilent);
             if (isOver()) {
-                throw overdue("The change was made", "it is not yet safe to continue: " + now);
+                throw overdue("The change was made, but it is not yet safe to continue: " + now);
             }
             pause("waiting: " + now, now.differsFrom(before));
             before = now;
@@ -54,10 +54,10 @@ final class Waiting implements AutoCloseable {
         return deadline.isComplete();
     }
 
-    /** The failure that joins two parts of a sentence with the time that has passed. */
-    CliException overdue(String reached, String lacking) {
+    /** The failure that gives the time that has passed, and then the state. */
+    CliException overdue(String state) {
         return new CliException(
-                Exit.UNAVAILABLE, "still_waiting", reached + ", but after " + mostSeconds + " s " + lacking);
+                Exit.UNAVAILABLE, "still_waiting", "Timed out after " + mostSeconds + " s. " + state);
     }
 
     /** Tells the state if it is news or has not been told for a while, and rests. */

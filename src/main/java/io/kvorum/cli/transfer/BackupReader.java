@@ -40,15 +40,15 @@ public final class BackupReader implements Items {
         lines = new Lines(TextSource.utf8(in, null));
         byte[] first = read();
         if (first == null) {
-            throw new DamagedException("it is empty, so it is not a backup");
+            throw new DamagedException("the file is empty, so it is not a backup");
         }
         String begins = "{\"" + BackupForm.MARK + "\":";
         header = new String(first, StandardCharsets.UTF_8);
         if (!header.startsWith(begins)) {
-            throw new DamagedException("it is not a backup; use kvorum import for other files");
+            throw new DamagedException("the file is not a backup. Use \"kvorum import\" for other formats");
         }
         if (!header.startsWith(begins + BackupForm.VERSION + ",")) {
-            throw new DamagedException("it was written by a newer version of kvorum");
+            throw new DamagedException("the backup was written by a newer version of kvorum");
         }
         check(first);
         count(first);
@@ -75,7 +75,7 @@ public final class BackupReader implements Items {
             Matcher end = LAST_LINE.matcher(new String(tail, StandardCharsets.UTF_8));
             byte[] line = end.find() ? end.group(1).getBytes(StandardCharsets.UTF_8) : null;
             if (line == null || !Checksum.matches(line, 0, line.length)) {
-                throw new DamagedException("its last line is missing or was changed");
+                throw new DamagedException("the backup's last line is missing or corrupt");
             }
             return Long.parseLong(end.group(2));
         }
@@ -124,7 +124,7 @@ public final class BackupReader implements Items {
         }
         byte[] line = read();
         if (line == null) {
-            throw new DamagedException("it is truncated after " + keys + " keys");
+            throw new DamagedException("the backup is truncated after " + keys + " keys");
         }
         check(line);
         String start = new String(line, 0, Math.min(line.length, 200), StandardCharsets.UTF_8);
@@ -137,10 +137,11 @@ public final class BackupReader implements Items {
         String sha256 = HexFormat.of().formatHex(digest.digest());
         incomplete = start.startsWith(BackupForm.end(keys, true, sha256));
         if (!incomplete && !start.startsWith(BackupForm.end(keys, false, sha256))) {
-            throw new DamagedException("lines are missing or out of order; it has " + keys + " keys");
+            throw new DamagedException("the backup is corrupt. Lines are missing or out of order (" + keys
+                    + " keys read)");
         }
         if (lines.next() != null) {
-            throw new DamagedException("it has extra data after its last line");
+            throw new DamagedException("the backup has extra data after its last line");
         }
         return null;
     }
@@ -156,8 +157,8 @@ public final class BackupReader implements Items {
         if (!Checksum.matches(line, 0, line.length)) {
             throw new DamagedException(
                     lines.ended()
-                            ? "line " + lines.number() + " was changed"
-                            : "it is truncated in line " + lines.number());
+                            ? "line " + lines.number() + " is corrupt or was edited (checksum mismatch)"
+                            : "the backup is truncated at line " + lines.number());
         }
     }
 

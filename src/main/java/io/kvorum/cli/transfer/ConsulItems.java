@@ -42,7 +42,7 @@ final class ConsulItems extends RecordItems {
             }
         }
         if (!members.containsKey("value")) {
-            throw new NotReadable("it has no \"value\" field");
+            throw new NotReadable("missing field \"value\"");
         }
         String own =
                 members.getOrDefault("partition", "\"default\"") + members.getOrDefault("namespace", "\"default\"");
@@ -50,8 +50,8 @@ final class ConsulItems extends RecordItems {
             scope = own;
         } else if (!scope.equals(own)) {
             throw new NotReadable(
-                    "its namespace or partition differs from the first key's, and Kvorum has neither: import"
-                            + " each from a separate file");
+                    "the file mixes Consul namespaces or partitions, which Kvorum does not support. Import each"
+                            + " namespace or partition from a separate file");
         }
     }
 

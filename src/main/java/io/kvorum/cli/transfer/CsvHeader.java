@@ -40,19 +40,20 @@ final class CsvHeader {
             boolean isNamed = options.columns().containsKey(column);
             if (places.isEmpty()) {
                 if (isNamed) {
-                    throw new IOException("it has no column \"" + options.heading(column) + "\" for " + column.flag);
+                    throw new IOException("the header has no column \"" + options.heading(column) + "\" for "
+                            + column.flag);
                 }
                 continue;
             }
             String heading = headings.get(places.get(0));
             if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
-                throw new IOException("its column \"" + heading + "\" may or may not be each key's " + column.member
-                        + ": use " + column.flag + " " + heading + " to import it, or --ignore-column " + heading
-                        + " to skip it");
+                throw new IOException("cannot tell whether the column \"" + heading + "\" should set each key's "
+                        + column.member + ". Use " + column.flag + " " + heading + " to import it, or"
+                        + " --ignore-column " + heading + " to skip it");
             }
             if (places.size() > 1) {
-                throw new IOException("it has " + places.size() + " columns named \"" + heading
-                        + "\": give the intended one a unique name");
+                throw new IOException("the header has " + places.size() + " columns named \"" + heading
+                        + "\". Give the column you want to import a unique name");
             }
             columns.put(column, places.get(0));
         }

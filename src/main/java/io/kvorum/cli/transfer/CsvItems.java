@@ -184,8 +184,8 @@ final class CsvItems implements Items {
 
     private void checkLength(CsvRecord row) throws NotReadable {
         if (!row.getFields().stream().skip(layout.cells).allMatch(String::isBlank)) {
-            throw new NotReadable("it has " + row.getFieldCount() + " cells but the header has " + layout.cells
-                    + ": a value that contains a " + name(layout.separator) + " must be quoted");
+            throw new NotReadable("the row has " + row.getFieldCount() + " cells but the header has " + layout.cells
+                    + ". Quote any value that contains a " + name(layout.separator));
         }
         Column value = layout.columns.containsKey(Column.VALUE) ? Column.VALUE : Column.VALUE_BASE64;
         if (layout.columns.get(value) >= row.getFieldCount()) {
@@ -195,9 +195,9 @@ final class CsvItems implements Items {
 
     private void checkSpaces(Column column, boolean hasSpaces) throws NotReadable {
         if (hasSpaces && layout.spaces == null && !quoted.get(layout.columns.get(column))) {
-            throw new NotReadable("its " + column.member
-                    + " has unquoted leading or trailing spaces: use --spaces trim to drop them, or --spaces keep"
-                    + " to store them");
+            throw new NotReadable("the " + column.member
+                    + " has unquoted leading or trailing spaces. Use \"--spaces trim\" to drop them, or \"--spaces"
+                    + " keep\" to store them");
         }
     }
 
@@ -206,7 +206,7 @@ final class CsvItems implements Items {
             case ',' -> "comma";
             case ';' -> "semicolon";
             case '\t' -> "tab";
-            default -> "bar";
+            default -> "vertical bar";
         };
     }
 
@@ -221,7 +221,7 @@ final class CsvItems implements Items {
         } else if (value.isBlank()) {
             members.put(Column.VALUE_BASE64.member, RawJson.string(base64));
         } else {
-            throw new NotReadable("it has both a value and a valueBase64: use --ignore-column to skip one of them");
+            throw new NotReadable("the row has both value and valueBase64. Use --ignore-column to skip one of them");
         }
         for (Column column : layout.columns.keySet()) {
             String cell = column.isMetadata() ? cell(row, column).strip() : "";
@@ -250,7 +250,7 @@ final class CsvItems implements Items {
 
     /** What a file needs that is taken for a table, for the one who has another. */
     static String expected(CsvOptions options) {
-        return "a table whose header names the columns \"" + options.heading(Column.KEY) + "\" and \""
+        return "CSV with the columns \"" + options.heading(Column.KEY) + "\" and \""
                 + options.heading(Column.VALUE) + "\"";
     }
 }

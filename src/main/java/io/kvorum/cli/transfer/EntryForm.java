@@ -72,7 +72,7 @@ final class EntryForm {
         String key = RawJson.text(members.get("key"));
         if (key == null) {
             throw new NotReadable(
-                    members.containsKey("key") ? "its \"key\" is not a string" : "it has no \"key\" field");
+                    members.containsKey("key") ? "field \"key\" must be a string" : "missing field \"key\"");
         }
         return key;
     }
@@ -96,7 +96,7 @@ final class EntryForm {
             puts.add(put(members.get("key"), value));
         }
         if (puts.isEmpty()) {
-            throw new NotReadable("none of its siblings has a value");
+            throw new NotReadable("no sibling has a value");
         }
         return puts;
     }
@@ -104,8 +104,9 @@ final class EntryForm {
     /** @param members all but the key, each as JSON */
     static String put(String key, Map<String, String> members) throws NotReadable {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
-            String hint = members.containsKey("bytes") ? "; run list with --values to include them" : "";
-            throw new NotReadable("it has neither \"value\" nor \"valueBase64\"" + hint);
+            String hint =
+                    members.containsKey("bytes") ? ". Run \"kvorum list\" with --values to include the values" : "";
+            throw new NotReadable("missing field \"value\" or \"valueBase64\"" + hint);
         }
         String spelling = RawJson.text(members.get(SPELLING));
         // Somebody may have edited the value since.
@@ -126,7 +127,7 @@ final class EntryForm {
     }
 
     static NotReadable unknown(String member) {
-        return new NotReadable("it has the unknown field \"" + member + "\"");
+        return new NotReadable("unknown field \"" + member + "\"");
     }
 
     /**
@@ -144,12 +145,12 @@ final class EntryForm {
     static byte[] decoded(String member, String json) throws NotReadable {
         String base64 = RawJson.text(json);
         if (base64 == null) {
-            throw new NotReadable("its \"" + member + "\" is not a string");
+            throw new NotReadable("field \"" + member + "\" must be a string");
         }
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new NotReadable("its \"" + member + "\" is not base64");
+            throw new NotReadable("field \"" + member + "\" is not valid base64");
         }
     }
 

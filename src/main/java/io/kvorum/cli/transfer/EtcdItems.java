@@ -36,8 +36,8 @@ final class EtcdItems extends PageItems {
             }
             if (item == null || held.size() == MOST_HELD) {
                 throw new IOException(
-                        "it has keys but no values, as from etcdctl get --keys-only: export again without that"
-                                + " flag, or store empty values with --empty-values");
+                        "the file has keys but no values. If it came from \"etcdctl get --keys-only\", export again"
+                                + " without that flag. To store empty values, use --empty-values");
             }
             held.add(item);
         }
@@ -54,7 +54,7 @@ final class EtcdItems extends PageItems {
             key = EntryForm.key(members);
             String decoded = Utf8.decodeOrNull(EntryForm.decoded("key", members.get("key")));
             if (decoded == null) {
-                throw new NotReadable("this base64 key does not decode to valid UTF-8");
+                throw new NotReadable("the base64 key does not decode to valid UTF-8");
             }
             key = decoded;
             String put = EntryForm.putOfBase64(key, members.get("value"));
@@ -69,6 +69,6 @@ final class EtcdItems extends PageItems {
     public List<String> warnings() {
         return leased == 0
                 ? List.of()
-                : List.of("the file has no lease expiry times; leased keys imported without a TTL: " + leased);
+                : List.of("etcd exports omit lease expiry times. Leased keys imported without a TTL: " + leased);
     }
 }

@@ -145,15 +145,15 @@ public final class ExpiryItems implements Items {
         }
         String named = timestamp.group("offset") != null ? timestamp.group("offset") : timestamp.group("region");
         if (named == null && zone == null) {
-            throw new NotReadable("its expiry \"" + timestamp.group()
-                    + "\" has no time zone: specify one, as in --time-zone UTC or --time-zone Europe/Berlin");
+            throw new NotReadable("the expiry time \"" + timestamp.group()
+                    + "\" has no time zone. Specify one, for example --time-zone UTC or --time-zone Europe/Berlin");
         }
         return named == null ? zone : ZoneId.of(named);
     }
 
     private static NotReadable notAMoment(String text) {
-        return new NotReadable("its expiry must be a time since 1970 like 2030-12-24 20:15:30+01, a Unix time, or empty"
-                + " for none, found " + RawJson.string(text) + "; use --ttl-column for durations");
+        return new NotReadable("the expiry time must be a date in 1970 or later (such as 2030-12-24 20:15:30+01), a"
+                + " Unix time or empty, got " + RawJson.string(text) + ". Use --ttl-column for durations");
     }
 
     /** What is none of the spellings known here goes to the node, which reads it or says what is wrong. */
@@ -178,12 +178,13 @@ public final class ExpiryItems implements Items {
         List<String> warnings = new ArrayList<>(items.warnings());
         if (sawUnixTimeAsTtl) {
             warnings.add(
-                    "some TTLs are longer than 30 years. If they are Unix times, as DynamoDB's are, import them again"
-                            + " with --expires-column; if they are milliseconds, with --ttl-unit ms");
+                    "some TTLs are longer than 30 years. If they are Unix times (as in DynamoDB), import again with"
+                            + " --expires-column. If they are milliseconds, import again with --ttl-unit ms");
         }
         if (sawThousands) {
             warnings.add(
-                    "a TTL like 86.400 was read as 86.4. If the point separates thousands, remove it and import again");
+                    "the dot in some TTLs was read as a decimal point (86.400 as 86.4). If it is a thousands"
+                            + " separator, remove it and import again");
         }
         return warnings;
     }

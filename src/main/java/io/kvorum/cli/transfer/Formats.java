@@ -32,7 +32,7 @@ public final class Formats {
             return table(source, options.csv());
         }
         if (!beginsLikeJson) {
-            throw new IOException("it does not begin with { or [, as --format " + named + " requires");
+            throw new IOException("--format " + named + " requires JSON, but the file does not begin with { or [");
         }
         return json(source, options);
     }
@@ -48,19 +48,19 @@ public final class Formats {
     private static Items table(BufferedInputStream source, CsvOptions options) throws IOException {
         CsvItems table = CsvItems.openOrNull(source, head(source, HEAD_BYTES), options);
         if (table == null) {
-            throw new IOException("it is neither JSON nor " + CsvItems.expected(options)
-                    + "; use --key-column and --value-column for other column names");
+            throw new IOException("the file is neither JSON nor " + CsvItems.expected(options)
+                    + ". If the columns have other names, use --key-column and --value-column");
         }
         return table;
     }
 
     private static Items json(BufferedInputStream source, ImportOptions options) throws IOException {
         if (!options.csv().equals(CsvOptions.NONE)) {
-            throw new IOException("it looks like JSON, but CSV flags were given: omit them, or add --format csv");
+            throw new IOException("the file looks like JSON, but CSV flags were given. Omit them, or add --format csv");
         }
         JsonHead head = jsonHead(source);
         if (head.has(BackupForm.MARK)) {
-            throw new IOException("it is a backup: use kvorum restore");
+            throw new IOException("the file is a backup. Use \"kvorum restore\" instead");
         }
         FileFormat format = options.format() == null ? head.format() : options.format();
         return switch (format) {
@@ -96,7 +96,7 @@ public final class Formats {
         }
         boolean isEmptyEtcd = array.equals(EtcdItems.ARRAY) && head.hasOnly("header");
         if (!head.has(array) && !isEmptyEtcd) {
-            throw new IOException("it has no \"" + array + "\" field with the keys");
+            throw new IOException("expected the keys in a top-level \"" + array + "\" field");
         }
     }
 }

@@ -173,7 +173,8 @@ public final class ImportRun {
         keys++;
         int values = entry.puts().size();
         if (values > 1 && !last.siblings()) {
-            refuse(entry, "it had " + values + " siblings, and this cluster keeps only the last");
+            refuse(entry, "only the newest of " + values + " siblings was kept, because this cluster uses"
+                    + " last-write-wins");
         }
     }
 

@@ -181,8 +181,8 @@ final class JsonHead {
     }
 
     private static IOException ambiguous(String reading, FileFormat format) {
-        return new IOException("it may be " + reading
-                + ", or an object whose fields are the keys: specify --format " + format + " or --format "
+        return new IOException("the format is ambiguous. The file could be " + reading
+                + ", or an object whose fields are the keys. Specify --format " + format + " or --format "
                 + FileFormat.OBJECT);
     }
 }

@@ -24,12 +24,12 @@ final class ObjectItems extends TreeItems {
             }
             if (token == JsonToken.START_OBJECT) {
                 if (begun && !takesSeveral) {
-                    return lost("a second object follows the one whose fields were read as keys; specify --format"
-                            + " object or --format records");
+                    return lost("unexpected second JSON object. The fields of the first were read as keys. Specify"
+                            + " --format object or --format records");
                 }
                 begun = true;
             } else if (token != JsonToken.END_OBJECT) {
-                return lost("it is not a JSON object");
+                return lost("expected a JSON object");
             }
         }
         return null;

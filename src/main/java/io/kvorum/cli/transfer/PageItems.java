@@ -31,8 +31,8 @@ class PageItems extends TreeItems {
 
     static IOException incomplete() {
         return new IOException(
-                "it is only part of a list, as after --limit: export again without a limit, or import this part"
-                        + " with --partial");
+                "the file contains an incomplete listing, possibly cut off by --limit. Export again without a limit,"
+                        + " or use --partial to import it anyway");
     }
 
     @Override
@@ -45,7 +45,7 @@ class PageItems extends TreeItems {
             } else if (token == JsonToken.FIELD_NAME) {
                 enterMember();
             } else if (token != JsonToken.START_OBJECT && token != JsonToken.END_OBJECT) {
-                return lost("it is not a JSON object with the field \"" + array + "\"");
+                return lost("expected a JSON object with the field \"" + array + "\"");
             }
         }
         return null;

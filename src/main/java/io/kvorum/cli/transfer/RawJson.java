@@ -34,14 +34,14 @@ final class RawJson {
     static Map<String, String> members(String json) throws NotReadable {
         try (JsonParser parser = FACTORY.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new NotReadable("it is not a JSON object");
+                throw new NotReadable("expected a JSON object");
             }
             Map<String, String> members = new LinkedHashMap<>();
             while (parser.nextToken() != JsonToken.END_OBJECT) {
                 String name = parser.currentName();
                 parser.nextToken();
                 if (members.put(name, slice(parser, json)) != null) {
-                    throw new NotReadable("it has the field \"" + name + "\" twice");
+                    throw new NotReadable("duplicate field \"" + name + "\"");
                 }
             }
             if (parser.nextToken() != null) {
@@ -151,7 +151,7 @@ final class RawJson {
         String where = place == null ? "" : " at column " + place.getColumnNr();
         // The parser's advice is for programmers.
         String why = e.getOriginalMessage().replaceFirst(": enable .*", "");
-        return new NotReadable("it is not valid JSON" + where + ": " + why);
+        return new NotReadable("invalid JSON" + where + ": " + why);
     }
 
     /** Why something is not what it should be, as the end of a sentence. */

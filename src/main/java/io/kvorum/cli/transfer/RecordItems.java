@@ -21,7 +21,7 @@ class RecordItems extends TreeItems {
                     && !parser.getParsingContext().getParent().inRoot();
             if (token.isScalarValue() || isInnerArray) {
                 parser.skipChildren();
-                return new Item.Refused(line, "it is not a JSON object");
+                return new Item.Refused(line, "expected a JSON object");
             }
         }
         return null;

@@ -20,7 +20,7 @@ import java.util.zip.GZIPInputStream;
 final class TextSource {
     /** The end of a sentence about a line. */
     static final String NOT_UTF_8 =
-            "it is not UTF-8 text. Save the spreadsheet as \"CSV UTF-8\", or specify the encoding, for"
+            "the text is not valid UTF-8. Save the spreadsheet as \"CSV UTF-8\", or specify the encoding, for"
                     + " example --encoding windows-1252";
 
     private static final int LONGEST_MARK = 4;
@@ -35,7 +35,7 @@ final class TextSource {
             return utf8(new GZIPInputStream(source, 1 << 16), encoding);
         }
         if (begins(first, 'P', 'K', 3, 4) || begins(first, 0xd0, 0xcf, 0x11, 0xe0)) {
-            throw new IOException("it is a workbook or an archive, not text; save the sheet as \"CSV UTF-8\"");
+            throw new IOException("the file is a spreadsheet or an archive, not text. Save the sheet as \"CSV UTF-8\"");
         }
         if (begins(first, 0xef, 0xbb, 0xbf)) {
             source.skipNBytes(3);
@@ -138,7 +138,7 @@ final class TextSource {
             try {
                 return reader.read(chars, kept, chars.length - kept);
             } catch (MalformedInputException | UnmappableCharacterException e) {
-                throw new IOException("it is not valid " + encoding, e);
+                throw new IOException("the file is not valid " + encoding, e);
             }
         }
 

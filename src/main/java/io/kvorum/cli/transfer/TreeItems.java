@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 
 /** JSON whose keys do not stand on lines of their own. It is read as one text, so that nothing is known after a mistake. */
 abstract class TreeItems implements Items {
-    private static final String LOST = "; the rest of the file was not read";
+    private static final String LOST = ". The rest of the file was not read";
 
     final JsonParser parser;
     private boolean ended;

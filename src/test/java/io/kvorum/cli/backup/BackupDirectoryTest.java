@@ -144,7 +144,7 @@ class BackupDirectoryTest {
         List<Path> all = List.of(add(1, unknown), add(2, unknown), add(3, unknown));
         assertThat(files()).isEqualTo(all);
         assertThat(candidates()).containsExactly(all.get(2));
-        assertThat(warnings).last().asString().contains("upgrade the nodes");
+        assertThat(warnings).last().asString().contains("Upgrade the nodes");
     }
 
     @ParameterizedTest

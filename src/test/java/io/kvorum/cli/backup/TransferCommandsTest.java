@@ -249,15 +249,15 @@ class TransferCommandsTest {
         deleteAll();
         Path changed = file("changed", backup.replace("\"value\":\"7\"", "\"value\":\"8\""));
         assertThat(kvorum("restore", changed.toString()).failed(1, "error").err())
-                .contains("line 9 was changed");
+                .contains("line 9 is corrupt");
         Path part = file("part", backup.substring(0, backup.length() / 2));
-        assertThat(kvorum("restore", part.toString()).failed(1, "error").err()).contains("it is truncated in line");
+        assertThat(kvorum("restore", part.toString()).failed(1, "error").err()).contains("is truncated at line");
         kvorum("restore", file("other", lines(0, 1)).toString()).failed(1, "error");
         assertThat(exported()).isEmpty();
 
         Outcome piped = kvorum(new ByteArrayInputStream(Files.readAllBytes(changed)), "restore", "-");
         assertThat(piped.exit()).isEqualTo(1);
-        assertThat(piped.err()).contains("stopped after 7 keys", "line 9 was changed");
+        assertThat(piped.err()).contains("stopped after 7 keys", "line 9 is corrupt");
         assertThat(exported()).isEqualTo(parsed(lines(0, 7)));
         kvorum("restore", whole.toString(), "--overwrite").succeeded();
         assertThat(exported()).isEqualTo(parsed(lines(0, 20)));
@@ -478,7 +478,7 @@ class TransferCommandsTest {
         assertThat(outcome.err().lines())
                 .hasSize(3)
                 .anyMatch(
-                        line -> line.equals("kvorum: line 2: key \"b\": it has neither \"value\" nor \"valueBase64\""))
+                        line -> line.equals("kvorum: line 2: key \"b\": missing field \"value\" or \"valueBase64\""))
                 .anyMatch(line -> line.startsWith("kvorum: line 3: key \"xxx") && line.endsWith("(invalid_key)"))
                 .last()
                 .isEqualTo("kvorum: Wrote 1 key; 2 rejected (see above) (not_taken)");
@@ -507,7 +507,7 @@ class TransferCommandsTest {
                         .out())
                 .startsWith("would restore 5 keys, replacing 2 ");
         assertThat(kvorum("restore", part.toString(), "--dry-run").succeeded().out())
-                .isEqualTo("would restore 3 keys, only those with the prefix \"k0001\"\n");
+                .isEqualTo("would restore 3 keys, only keys with the prefix \"k0001\"\n");
         assertThat(kvorum("restore", all, "--prefix", "typo").err()).contains("warning: the backup has no keys");
         kvorum("restore", all, "--prefix", "k0000").failed(4, "not_empty");
         kvorum("restore", part.toString(), "--prefix", "k0000").failed(1, "error");

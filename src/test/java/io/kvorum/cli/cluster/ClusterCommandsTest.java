@@ -157,7 +157,7 @@ class ClusterCommandsTest extends CliTest {
                 members.copy().put("withoutQuorum", JsonObject.of("read", read, "write", write)));
 
         assertThat(run("cluster", "status").succeeded().out())
-                .contains("No quorum for reads of " + reads + " of the keys, and for writes of " + writes);
+                .contains(": " + reads + " of the keys have no read quorum, and " + writes + " have no write quorum");
     }
 
     @Test
@@ -239,7 +239,7 @@ class ClusterCommandsTest extends CliTest {
 
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
-                .endsWith("Check the clock of node-two. It is ahead.");
+                .endsWith("Check the clock on node-two. It is ahead.");
     }
 
     @Test
@@ -250,7 +250,7 @@ class ClusterCommandsTest extends CliTest {
                 .put("detail", "Its signature is 7200 s from this node's time: set the clocks of both nodes");
         node.route("GET /cluster/status", 200, status);
 
-        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock of node-two. It differs");
+        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock on node-two. It differs");
     }
 
     @Test
@@ -261,7 +261,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
-                .endsWith("Conditional writes wait at node1, node-two. Start node3");
+                .endsWith("Conditional writes are blocked on node1, node-two. Start node3");
     }
 
     @Test
@@ -273,7 +273,8 @@ class ClusterCommandsTest extends CliTest {
 
         status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
         node.route("GET /cluster/status", 200, status);
-        assertThat(run("cluster", "status").out()).contains("The accounts differ: 0a1b at node1; none at node-two.");
+        assertThat(run("cluster", "status").out()).contains("Account settings differ between nodes (digests: 0a1b on"
+                + " node1; none on node-two).");
     }
 
     @Test

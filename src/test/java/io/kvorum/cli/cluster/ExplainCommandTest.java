@@ -29,12 +29,12 @@ class ExplainCommandTest extends CliTest {
                         "a        current  a@1:1  -        tombstone",
                         "a        current  -      -        and 1 more",
                         "c        stale    -      -        nothing",
-                        "a has the clock {\"a@1\":2} and the promise 5.00000",
-                        "a keeps a hint for c",
+                        "a has vector clock {\"a@1\":2} and Paxos promise 5.00000",
+                        "a holds an undelivered write (hint) for c",
                         "b did not report its hints (older version)",
                         "9      b     x     skipped: its zone has enough replicas",
                         "10     c     y     replica 2",
-                        "After the move, with n=1 w=1 r=1:");
+                        "After the layout change, with n=1 w=1 r=1:");
         assertThat(new JsonObject(
                         run("explain", "a/b", "-o", "json").succeeded().out()))
                 .isEqualTo(ANSWER);

@@ -72,7 +72,7 @@ class GrowingCommandsTest extends CliTest {
             Outcome grown =
                     run(first, "cluster", "set", "--n", "3", "--members", "node1,node2,node3", "--wait-seconds", "30");
             assertThat(grown.err()).endsWith("the layout is n=3 w=2 r=2, zones off, 3 members\n");
-            assertThat(grown.out()).contains("33.3% of the copies move.");
+            assertThat(grown.out()).contains("33.3% of the new layout's data must be copied.");
             assertThat(run(third, "get", "cart", "--r", "all").succeeded().out())
                     .startsWith("milk");
             assertThat(run(third, "cluster", "set", "--members", "node1,node2,node3", "--wait")

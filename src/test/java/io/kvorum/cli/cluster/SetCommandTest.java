@@ -62,7 +62,7 @@ class SetCommandTest extends CliTest {
                         "ID  HOLDS  WILL-HOLD  MEMORY  PEAK    LIMIT",
                         "a   50.0%  100.0%     1.0KiB  2.0KiB  4.0KiB",
                         "",
-                        "50.0% of the copies move.");
+                        "50.0% of the new layout's data must be copied.");
         assertThat(node.lastRequest())
                 .isEqualTo(JsonObject.of("n", 2, "zones", false, "members", JsonArray.of("a"), "dryRun", true));
     }
@@ -187,7 +187,8 @@ class SetCommandTest extends CliTest {
 
         Outcome outcome = run("cluster", "set", "--n", "2", "--wait-seconds", "1");
 
-        assertThat(outcome.err()).endsWith("after 1 s it has not finished. The switch waits for a (still_waiting)\n");
+        assertThat(outcome.err()).endsWith("after 1 s. The layout change is still in progress. The switch waits for a"
+                + " (still_waiting)\n");
         assertThat(outcome.exit()).isEqualTo(5);
     }
 

@@ -56,7 +56,7 @@ class WaitOptionTest extends CliTest {
                         "kvorum: waiting: node4 is starting",
                         "kvorum: waiting: node4 has not seen the change yet",
                         "kvorum: waiting: node4 is receiving keys (7 so far)",
-                        "kvorum: every member holds its keys; the next change is safe");
+                        "kvorum: all members have received their keys; it is safe to make the next change");
     }
 
     @Test
@@ -65,8 +65,8 @@ class WaitOptionTest extends CliTest {
         node.routeInTurn("GET /cluster/status", voting("changing", "It is elected."), voting("ready", null));
         assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
                 .containsExactly(
-                        "kvorum: waiting: node4 is updating its voter list",
-                        "kvorum: every member holds its keys; node5 may be stopped");
+                        "kvorum: waiting: node4 is updating its list of Paxos voters",
+                        "kvorum: all members have received their keys; node5 may be stopped");
     }
 
     @Test
@@ -105,7 +105,7 @@ class WaitOptionTest extends CliTest {
         assertThat(left.err().lines())
                 .containsExactly(
                         "kvorum: waiting: node1 has not seen the change yet",
-                        "kvorum: every member holds its keys; node5 may be stopped");
+                        "kvorum: all members have received their keys; node5 may be stopped");
     }
 
     /** As those of a cluster in containers are: the servers that the command was given say who they are. */
@@ -138,7 +138,8 @@ class WaitOptionTest extends CliTest {
         assertThat(joined.out()).contains("node4");
         assertThat(joined.err().lines().toList()).first().isEqualTo("kvorum: waiting: node4 is not responding");
         assertThat(joined.err())
-                .endsWith("after 1 s it is not yet safe to continue: node4 is not responding (still_waiting)\n");
+                .endsWith("after 1 s. The change was made, but it is not yet safe to continue: node4 is not responding"
+                        + " (still_waiting)\n");
     }
 
     @Test

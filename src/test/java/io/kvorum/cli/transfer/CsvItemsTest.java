@@ -51,7 +51,7 @@ class CsvItemsTest {
     @Test
     void a_column_that_is_missing_or_there_twice_is_not_guessed() throws IOException {
         assertThatThrownBy(() -> read("key,value\n", columns(Map.of(Column.TTL, "life"))))
-                .hasMessage("it has no column \"life\" for --ttl-column");
+                .hasMessage("the header has no column \"life\" for --ttl-column");
         assertThatThrownBy(() -> read("key,Value,value\n", NO_FLAGS)).hasMessageContaining("2 columns named");
         assertThat(read("key,Value,value\na,0,1\n", columns(Map.of(Column.VALUE, "value"))))
                 .hasSize(2)
@@ -59,7 +59,7 @@ class CsvItemsTest {
         assertThat(read("key,value,valueBase64\na,1,Mg==\n", NO_FLAGS))
                 .singleElement()
                 .asString()
-                .startsWith("2: key \"a\": it has both");
+                .startsWith("2: key \"a\": the row has both");
     }
 
     @Test
@@ -67,9 +67,10 @@ class CsvItemsTest {
         String table = "key,value\na, 1\n a ,1\n\" a\",\" 1\"\n";
         String quoted = "{\"key\":\" a\",\"value\":\" 1\"}";
         String advice =
-                " has unquoted leading or trailing spaces: use --spaces trim to drop them, or --spaces keep to store them";
+                " has unquoted leading or trailing spaces. Use \"--spaces trim\" to drop them, or \"--spaces keep\" to"
+                        + " store them";
         assertThat(read(table, NO_FLAGS))
-                .containsExactly("2: key \"a\": its value" + advice, "3: key \" a \": its key" + advice, quoted);
+                .containsExactly("2: key \"a\": the value" + advice, "3: key \" a \": the key" + advice, quoted);
         assertThat(read(table, spaces(Spaces.TRIM))).containsExactly(PLAIN, PLAIN, quoted);
         assertThat(read(table, spaces(Spaces.KEEP)))
                 .containsExactly("{\"key\":\"a\",\"value\":\" 1\"}", "{\"key\":\" a \",\"value\":\"1\"}", quoted);

@@ -75,7 +75,7 @@ class ExpiryItemsTest {
         "20301224201530, must be",
         "2030-02-30 00:00:00Z, must be",
         "2030-12-24 20:15:30 CST, must be",
-        "0001-01-01T00:00:00Z, since 1970"
+        "0001-01-01T00:00:00Z, 1970 or later"
     })
     void an_unclear_time_is_refused(String cell, String advice) throws IOException {
         assertThat(((Item.Refused) table("expires", cell, null, null).next()).reason())

@@ -167,8 +167,8 @@ class FormatsTest {
         assertThat(read("[{\"a\":1}]", FileFormat.OBJECT))
                 .singleElement()
                 .asString()
-                .contains("not a JSON object");
-        assertThatThrownBy(() -> read("{\"a\":1}", FileFormat.ETCD)).hasMessageContaining("no \"kvs\" field");
+                .contains("expected a JSON object");
+        assertThatThrownBy(() -> read("{\"a\":1}", FileFormat.ETCD)).hasMessageContaining("top-level \"kvs\" field");
         assertThatThrownBy(() -> read("key,value\n", FileFormat.LIST)).hasMessageContaining("--format list");
         assertThatThrownBy(() -> Imports.read("{\"id\":1}", Imports.columns(Map.of(Column.KEY, "id"))))
                 .hasMessageContaining("--format csv");
@@ -182,7 +182,7 @@ class FormatsTest {
                 .containsExactly("{\"key\":\"long\",\"value\":" + value + "}", TWO.get(0));
         assertThat(read("{\"value\":" + value + ",\"key\":\"long\"}")).hasSize(1);
         assertThat(read("{\"id\":1,\"text\":" + value + "}\n{\"id\":2}"))
-                .containsExactly("1: it has no \"key\" field", "2: it has no \"key\" field");
+                .containsExactly("1: missing field \"key\"", "2: missing field \"key\"");
     }
 
     @Test
@@ -193,7 +193,7 @@ class FormatsTest {
         assertThat(read("{\"id\":1" + " ".repeat(17 << 20) + "}\n{\"id\":2}"))
                 .last()
                 .asString()
-                .startsWith("2: a second object follows");
+                .startsWith("2: unexpected second JSON object");
     }
 
     @Test
@@ -231,43 +231,43 @@ class FormatsTest {
         file.writeBytes("{\"key\":\"z\",\"value\":2".getBytes(UTF_8));
         List<String> found = read(file.toByteArray());
         assertThat(found).hasSize(11);
-        assertThat(found.get(0)).startsWith("1: key \"a\": it is not valid JSON at column 20");
+        assertThat(found.get(0)).startsWith("1: key \"a\": invalid JSON at column 20");
         assertThat(found.get(1)).isEqualTo("{\"key\":\"b\",\"value\":1}");
         assertThat(found.get(2))
-                .startsWith("4: key \"\uFFFD\": it is not UTF-8")
+                .startsWith("4: key \"\uFFFD\": the text is not valid UTF-8")
                 .contains("--encoding");
         assertThat(found.subList(3, 10))
                 .containsExactly(
-                        "5: it is not a JSON object",
-                        "6: its \"key\" is not a string",
-                        "7: it has no \"key\" field",
-                        "8: key \"c\": it has neither \"value\" nor \"valueBase64\"",
-                        "9: key \"d\": it has the unknown field \"tll\"",
-                        "10: key \"d\": it has the field \"key\" twice",
+                        "5: expected a JSON object",
+                        "6: field \"key\" must be a string",
+                        "7: missing field \"key\"",
+                        "8: key \"c\": missing field \"value\" or \"valueBase64\"",
+                        "9: key \"d\": unknown field \"tll\"",
+                        "10: key \"d\": duplicate field \"key\"",
                         "11: unexpected text after the JSON object");
-        assertThat(found.get(10)).startsWith("12: key \"z\": it is not valid JSON");
+        assertThat(found.get(10)).startsWith("12: key \"z\": invalid JSON");
     }
 
     @Test
     void a_single_line_that_is_broken_is_not_taken_for_an_object_of_keys() throws IOException {
         assertThat(read("{\"key\":\"n\",\"value\":NaN}"))
-                .containsExactly("1: key \"n\": it is not valid JSON at column 23: Non-standard token 'NaN'");
+                .containsExactly("1: key \"n\": invalid JSON at column 23: Non-standard token 'NaN'");
         assertThat(read("{\"key\":\"n\",\"val"))
                 .hasSize(1)
                 .first()
                 .asString()
-                .startsWith("1: key \"n\": it is not valid JSON");
+                .startsWith("1: key \"n\": invalid JSON");
     }
 
     @Test
     void records_of_another_kind_are_not_taken_for_keys() throws IOException {
         assertThat(read("{\"id\":1,\"name\":\"x\"}\n{\"id\":2,\"name\":\"y\"}\n"))
-                .containsExactly("1: it has no \"key\" field", "2: it has no \"key\" field");
+                .containsExactly("1: missing field \"key\"", "2: missing field \"key\"");
         assertThat(read("[{\"key\":\"a\",\"id\":0,\"value\":\"YmFy\"}, 7, [8]]"))
                 .containsExactly(
-                        "1: key \"a\": it has the unknown field \"id\"",
-                        "1: it is not a JSON object",
-                        "1: it is not a JSON object");
+                        "1: key \"a\": unknown field \"id\"",
+                        "1: expected a JSON object",
+                        "1: expected a JSON object");
     }
 
     @Test
@@ -275,14 +275,14 @@ class FormatsTest {
         List<String> found = read("{\n\"a\": 1,\n\"b\" 2,\n\"c\": 3}");
         assertThat(found).hasSize(2);
         assertThat(found.get(0)).isEqualTo("{\"key\":\"a\",\"value\":1}");
-        assertThat(found.get(1)).startsWith("3: it is not valid JSON").endsWith("the rest of the file was not read");
+        assertThat(found.get(1)).startsWith("3: invalid JSON").endsWith("The rest of the file was not read");
     }
 
     @Test
     void a_row_that_does_not_fit_its_header_is_named() throws IOException {
         assertThat(read("key,value\na,1,5\nb\nc,3\n"))
                 .containsExactly(
-                        "2: key \"a\": it has 3 cells but the header has 2: a value that contains a comma must be quoted",
+                        "2: key \"a\": the row has 3 cells but the header has 2. Quote any value that contains a comma",
                         "3: key \"b\": the row ends before the value column",
                         "{\"key\":\"c\",\"value\":\"3\"}");
         List<String> open = read("key,value\na,1\nb,\"2\nc,3\n");
@@ -297,7 +297,7 @@ class FormatsTest {
                 .hasSize(2)
                 .last()
                 .asString()
-                .startsWith("3: key \"b\": it is not UTF-8")
+                .startsWith("3: key \"b\": the text is not valid UTF-8")
                 .contains("windows-1252");
         assertThat(Imports.read(
                         file, new ImportOptions(Charset.forName("windows-1252"), null, CsvOptions.NONE, false, false)))
@@ -314,9 +314,10 @@ class FormatsTest {
     @Test
     void what_is_no_table_of_keys_is_refused_as_a_whole() {
         assertThatThrownBy(() -> read("a,1\nb,2\n"))
-                .hasMessageContaining("whose header names the columns \"key\" and \"value\"")
+                .hasMessageContaining("CSV with the columns \"key\" and \"value\"")
                 .hasMessageContaining("--key-column");
-        assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4, 0, 0})).hasMessageContaining("workbook");
+        assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4, 0, 0})).hasMessageContaining("spreadsheet or an"
+                + " archive");
         assertThatThrownBy(() -> read("{\"kvorumBackup\":1,\"created\":\"\"}\n"))
                 .hasMessageContaining("kvorum restore");
     }

@@ -55,7 +55,7 @@ class OtherStoresTest {
 
     @Test
     void a_count_alone_is_no_import_of_nothing_but_an_empty_list_is() throws IOException {
-        assertThatThrownBy(() -> read(ETCD + "\"count\":7}", NO_FLAGS)).hasMessageContaining("no \"kvs\" field");
+        assertThatThrownBy(() -> read(ETCD + "\"count\":7}", NO_FLAGS)).hasMessageContaining("top-level \"kvs\" field");
         assertThat(read("{\"keys\":[]}", NO_FLAGS)).isEmpty();
     }
 
@@ -64,10 +64,10 @@ class OtherStoresTest {
         String kvs = A + ",\"value\":\"?\"},{\"key\":\"/w==\"}," + A + ",\"value\":\"MQ==\",\"lease\":7587}";
         assertThat(read(ETCD + "\"kvs\":[" + kvs + "]}", NO_FLAGS))
                 .containsExactly(
-                        "1: key \"a\": its \"value\" is not base64",
-                        "1: key \"/w==\": this base64 key does not decode to valid UTF-8",
+                        "1: key \"a\": field \"value\" is not valid base64",
+                        "1: key \"/w==\": the base64 key does not decode to valid UTF-8",
                         ONE,
-                        "the file has no lease expiry times; leased keys imported without a TTL: 1");
+                        "etcd exports omit lease expiry times. Leased keys imported without a TTL: 1");
     }
 
     @Test
@@ -76,7 +76,7 @@ class OtherStoresTest {
                 .singleElement()
                 .asString()
                 .startsWith("1: key \"a\": ")
-                .endsWith("--values to include them");
+                .endsWith("--values to include the values");
     }
 
     @Test
@@ -92,8 +92,9 @@ class OtherStoresTest {
                         "{\"key\":\"app/\",\"value\":\"\"}",
                         ONE,
                         "{\"key\":\"logo\",\"valueBase64\":\"/9g=\"}",
-                        "4: key \"typed\": its \"value\" is not base64",
-                        "5: key \"a\": its namespace or partition differs from the first key's, and Kvorum has neither: import each from a separate file",
+                        "4: key \"typed\": field \"value\" is not valid base64",
+                        "5: key \"a\": the file mixes Consul namespaces or partitions, which Kvorum does not support."
+                                + " Import each namespace or partition from a separate file",
                         "Consul flags are not imported; keys that had flags: 1");
     }
 }

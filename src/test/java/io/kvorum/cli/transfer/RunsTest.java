@@ -140,7 +140,7 @@ class RunsTest {
     @Test
     void siblings_that_a_cluster_cannot_keep_are_told() throws IOException {
         load("{\"key\":\"cart\",\"siblings\":[{\"value\":\"a\"},{\"value\":\"b\"}]}\n");
-        assertThat(refused).hasSize(1).first().asString().contains("2 siblings", "only the last");
+        assertThat(refused).hasSize(1).first().asString().contains("2 siblings", "only the newest");
     }
 
     @Test
@@ -181,7 +181,7 @@ class RunsTest {
         String damaged = out.toString(UTF_8).replace("k0002", "k0003");
         ImportRun run = new ImportRun(cluster, report, clock, Mode.OVERWRITE);
         assertThatThrownBy(() -> run.run(new BackupReader(new ByteArrayInputStream(damaged.getBytes(UTF_8)))))
-                .hasMessageContaining("line 4 was changed");
+                .hasMessageContaining("line 4 is corrupt");
         assertThat(run.keys()).isEqualTo(2);
         assertThat(cluster.keys).containsOnlyKeys("k0000", "k0001");
     }
