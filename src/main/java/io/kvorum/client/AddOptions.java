@@ -20,7 +20,7 @@ public record AddOptions(QuorumLevel w, Duration timeout, Duration ttl, Instant 
     public AddOptions {
         KvClientOptions.checkTimeout(timeout);
         if (ttl != null && ttl.toMillis() < 1) {
-            throw new IllegalArgumentException("The TTL must be at least 1 ms, found " + ttl);
+            throw new IllegalArgumentException("The TTL must be at least 1 ms, got " + ttl);
         }
     }
 

@@ -173,7 +173,7 @@ public final class BatchRequest {
                     key(),
                     failure(new UnknownOutcomeException(Failure.of(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "The response to the request is not a Kvorum" + " response")
+                                    "The server's reply is not a Kvorum response")
                             .because(e))));
         }
     }

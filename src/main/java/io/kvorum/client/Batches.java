@@ -61,7 +61,7 @@ final class Batches {
     static List<JsonObject> requireAll(List<JsonObject> answers, List<?> items) {
         if (answers.size() != items.size()) {
             throw new IllegalArgumentException(
-                    items.size() + " items were sent, but the response has " + answers.size() + " results");
+                    "Expected " + items.size() + " results in the batch response, got " + answers.size());
         }
         return answers;
     }
@@ -102,7 +102,7 @@ final class Batches {
                             : new UnavailableException(Failure.of(
                                     FailureCode.UNAVAILABLE,
                                     "The request was not sent, because no node responded to"
-                                            + " the earlier requests of the batch")));
+                                            + " earlier requests in the same batch")));
         }
         return Future.succeededFuture();
     }

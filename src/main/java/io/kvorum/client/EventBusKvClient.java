@@ -137,7 +137,7 @@ final class EventBusKvClient extends AbstractKvClient {
         if (failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return new UnavailableException(Failure.of(
                     FailureCode.UNAVAILABLE,
-                    "No node listens on " + address
+                    "No node is listening on the event bus address " + address
                             + " in this Vert.x instance. If the node has access.bus=false, use"
                             + " KvClient.http"));
         }

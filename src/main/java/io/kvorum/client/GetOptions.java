@@ -26,10 +26,11 @@ public record GetOptions(QuorumLevel r, Duration timeout, Duration maxWait, Stri
     public GetOptions {
         KvClientOptions.checkTimeout(timeout);
         if (maxWait != null && maxWait.isNegative()) {
-            throw new IllegalArgumentException("The wait must not be negative, found " + maxWait);
+            throw new IllegalArgumentException("The wait time must not be negative, got " + maxWait);
         }
         if (ifNoneMatch != null && maxWait == null) {
-            throw new IllegalArgumentException("An ETag is only allowed on a read that waits; use waitForChange");
+            throw new IllegalArgumentException(
+                    "A read accepts an ETag only when it waits for a change; use waitForChange()");
         }
         ifNoneMatch = Conditions.spelt(ifNoneMatch, ETags::ofIfNoneMatch);
     }

@@ -56,7 +56,7 @@ public record GetResult(
     public Value value() {
         if (conflicting()) {
             throw new IllegalStateException("The key has " + liveCount()
-                    + " siblings; choose one from siblings() and write it back with context()");
+                    + " siblings (conflicting values); choose one from siblings() and write it back with context()");
         }
         return siblings.stream()
                 .filter(sibling -> !sibling.tombstone())

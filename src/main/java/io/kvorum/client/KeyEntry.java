@@ -61,7 +61,8 @@ public record KeyEntry(
             throw new NoSuchElementException("The entry has no value; request values with ListOptions.values(true)");
         }
         if (live.size() > 1) {
-            throw new IllegalStateException("The key has " + live.size() + " siblings; choose one from siblings()");
+            throw new IllegalStateException(
+                    "The key has " + live.size() + " siblings (conflicting values); choose one from siblings()");
         }
         return live.get(0).value();
     }

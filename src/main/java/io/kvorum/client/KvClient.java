@@ -98,7 +98,7 @@ public interface KvClient {
      * @return a future that fails with a {@link RejectedException} with code {@code not_found} if the key has no value
      */
     default Future<PutResult> expire(String key, PutOptions options) {
-        return Future.failedFuture(new UnsupportedOperationException("This client does not support expire"));
+        return Future.failedFuture(new UnsupportedOperationException("This client does not support expire()"));
     }
 
     /** Deletes a key with the node's default quorum. Deleting a missing key succeeds. */
@@ -123,7 +123,7 @@ public interface KvClient {
      *     {@link UnknownOutcomeException}, the amount was added either once or not at all
      */
     default Future<AddResult> add(String key, long amount, AddOptions options) {
-        return Future.failedFuture(new UnsupportedOperationException("This client does not support add"));
+        return Future.failedFuture(new UnsupportedOperationException("This client does not support add()"));
     }
 
     /** Deletes a key and returns its value, with the default options; see {@link #take(String, DeleteOptions)}. */
@@ -139,7 +139,7 @@ public interface KvClient {
      *     anyone receiving it
      */
     default Future<GetResult> take(String key, DeleteOptions options) {
-        return Future.failedFuture(new UnsupportedOperationException("This client does not support take"));
+        return Future.failedFuture(new UnsupportedOperationException("This client does not support take()"));
     }
 
     /** Writes text only if the key has no value; see {@link #putIfAbsent(String, Value)}. */

@@ -58,7 +58,7 @@ public record KvClientOptions(
         checkTimeout(connectTimeout);
         checkTimeout(backoff);
         if (connections < 1 || waitQueue < 1 || maxAnswerBytes < 1) {
-            throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes must be at least 1, found "
+            throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes must be at least 1, got "
                     + connections + ", " + waitQueue + ", " + maxAnswerBytes);
         }
     }
@@ -378,7 +378,7 @@ public record KvClientOptions(
     /** A timeout is null (a default applies) or at least 1 ms. */
     static void checkTimeout(Duration timeout) {
         if (timeout != null && timeout.toMillis() < 1) {
-            throw new IllegalArgumentException("A timeout must be at least 1 ms, found " + timeout);
+            throw new IllegalArgumentException("The timeout must be at least 1 ms, got " + timeout);
         }
     }
 }

@@ -70,7 +70,7 @@ public final class KvMirror implements AutoCloseable {
     /** The watch that feeds a mirror. */
     static WatchOptions watchOf(WatchOptions options) {
         if (options.since() != null) {
-            throw new IllegalArgumentException("A mirror always loads all keys and cannot resume; do not set since");
+            throw new IllegalArgumentException("A mirror always loads all keys and cannot resume; do not set since()");
         }
         return options.state(true);
     }
@@ -125,8 +125,9 @@ public final class KvMirror implements AutoCloseable {
     }
 
     private static MirrorStatus unconfirmed(Instant syncedAt) {
-        String reason = "No node has confirmed the mirror for " + WatchTransport.SILENCE.toSeconds()
-                + " seconds. A listener may be too slow";
+        String reason = "The mirror may be stale: no node has confirmed in the last "
+                + WatchTransport.SILENCE.toSeconds()
+                + " seconds that it is up to date. Check for a slow listener";
         return new MirrorStatus(State.STALE, syncedAt, reason, null);
     }
 
@@ -175,9 +176,8 @@ public final class KvMirror implements AutoCloseable {
         }
         bytes += size(after) - size(before);
         if (bytes > mostBytes) {
-            String detail = "The mirror would take more than " + mostBytes
-                    + " bytes, a quarter of the heap. Mirror a longer prefix, omit the values, or raise"
-                    + " -Xmx";
+            String detail = "The mirror is too large: it would exceed " + mostBytes
+                    + " bytes (a quarter of the heap). Use a more specific prefix, omit the values, or increase -Xmx";
             end(new RejectedException(Failure.of(FailureCode.TOO_LARGE, detail)));
             stop.run();
             return;
@@ -224,7 +224,7 @@ public final class KvMirror implements AutoCloseable {
             return;
         }
         if (failure != null && status.syncedAt() != null) {
-            LOG.warn("A mirror has ended and is no longer updated: {}", failure.getMessage());
+            LOG.warn("A mirror has stopped and will receive no more updates: {}", failure.getMessage());
         }
         publish(ended(failure));
         ready.tryFail(failure != null ? failure : WatchAnswers.passing(status.reason(), null));

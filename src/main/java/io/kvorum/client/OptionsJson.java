@@ -131,8 +131,8 @@ final class OptionsJson {
     private static List<String> endpoints(JsonObject json) {
         Object found = json.getValue(ENDPOINTS);
         if (!(found instanceof JsonArray listed) || !listed.stream().allMatch(String.class::isInstance)) {
-            throw new IllegalArgumentException("The client's options need \"" + ENDPOINTS
-                    + "\", a list of strings as in " + SHAPE.example() + ", found "
+            throw new IllegalArgumentException("The client option \"" + ENDPOINTS
+                    + "\" must be a list of strings, as in " + SHAPE.example() + ", got "
                     + Endpoint.withoutSecrets(String.valueOf(found)));
         }
         return listed.stream().map(String.class::cast).toList();
@@ -149,7 +149,7 @@ final class OptionsJson {
         long number = said.number(name);
         if (number < 1 || number > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" must be 1 to " + Integer.MAX_VALUE + ", found " + number);
+                    "\"" + name + "\" must be between 1 and " + Integer.MAX_VALUE + ", got " + number);
         }
         return (int) number;
     }

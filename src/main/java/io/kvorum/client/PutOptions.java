@@ -36,7 +36,7 @@ public record PutOptions(
     public PutOptions {
         KvClientOptions.checkTimeout(timeout);
         if (ttl != null && ttl.toMillis() < 1) {
-            throw new IllegalArgumentException("The TTL must be at least 1 ms, found " + ttl);
+            throw new IllegalArgumentException("The TTL must be at least 1 ms, got " + ttl);
         }
         if (keepsTtl && (ttl != null || expires != null)) {
             throw new IllegalArgumentException("A write cannot both keep the expiry and set a new one");

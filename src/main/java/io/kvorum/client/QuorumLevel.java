@@ -19,8 +19,9 @@ public record QuorumLevel(String text) {
      */
     public QuorumLevel {
         if (!WORDS.contains(text) && !isPositiveNumber(text)) {
-            throw new IllegalArgumentException("A quorum must be one, quorum, all or a number of at least 1, found \""
-                    + text + "\"; a read may also be linearizable");
+            throw new IllegalArgumentException("The quorum must be \"one\", \"quorum\", \"all\" or a positive"
+                    + " integer, got \""
+                    + text + "\". Reads also accept \"linearizable\"");
         }
     }
 

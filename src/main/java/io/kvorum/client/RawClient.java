@@ -260,7 +260,7 @@ public final class RawClient {
     private static String textWith(String member, HttpCall.Answer answer) {
         String text = answer.body().toString();
         if (!text.startsWith("{\"" + member + "\":") && !answer.json().containsKey(member)) {
-            throw new IllegalArgumentException("The response has no \"" + member + "\"");
+            throw new IllegalArgumentException("The response has no \"" + member + "\" field");
         }
         return text;
     }

@@ -27,7 +27,7 @@ public record WatchOptions(
         Objects.requireNonNull(prefix, "A watch needs a prefix or a key");
         if (since != null && !Requests.fitsHeader(since)) {
             throw new IllegalArgumentException(
-                    "The id to resume from is not valid; pass the id of an earlier event unchanged");
+                    "The event id to resume from is not valid; pass the id of an earlier event unchanged");
         }
         KvClientOptions.checkTimeout(timeout);
     }

@@ -116,7 +116,7 @@ final class Acquisition {
             Lease lease = new Lease(loop, key, options, written, sentNanos);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
-                        "The lease expired before the node responded; give the lock a longer lease or margin"));
+                        "The lock lease expired before the node responded; increase the lease or the margin"));
             }
             lease.keep();
             return Future.succeededFuture(lease);

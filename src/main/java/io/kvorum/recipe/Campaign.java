@@ -135,9 +135,8 @@ final class Campaign {
         Promise<Void> result = Promise.promise();
         Scheduler.Cancellable patience = loop.scheduler().after(LISTENER_MILLIS, () -> {
             LOG.warn(
-                    "The listener of election {} has not returned {} ms after its leadership"
-                            + " ended. The lease is not renewed, and the candidate does not campaign"
-                            + " until elected() and revoked() have returned",
+                    "The listener for election {} is still running {} ms after leadership ended. This candidate will"
+                            + " not renew its lease or campaign again until elected() and revoked() have returned",
                     Json.encode(name),
                     LISTENER_MILLIS);
             result.tryComplete();

@@ -32,7 +32,7 @@ final class Confinement {
             context.runOnContext(
                     now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));
         } catch (RejectedExecutionException e) {
-            return Future.failedFuture(new IllegalStateException("The Vert.x instance of this client is closed", e));
+            return Future.failedFuture(new IllegalStateException("The client's Vert.x instance is closed", e));
         }
         return result.future();
     }

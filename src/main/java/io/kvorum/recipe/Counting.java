@@ -117,7 +117,8 @@ final class Counting {
         } catch (NumberFormatException e) {
             throw new IllegalStateException(
                     "The value of the key \"" + key
-                            + "\" is not a 64-bit integer; write one, or delete the key to count from 0",
+                            + "\" is not a 64-bit integer; overwrite it with an integer, or delete the key to"
+                            + " restart from 0",
                     e);
         }
     }

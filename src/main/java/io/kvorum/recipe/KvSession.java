@@ -35,7 +35,7 @@ final class KvSession extends AbstractSession {
         super(random);
         this.writes = writes;
         if (!TYPE.equals(state.value().contentType())) {
-            throw new IllegalArgumentException("The value is not of type " + TYPE);
+            throw new IllegalArgumentException("The value does not have the content type " + TYPE);
         }
         Buffer buffer = Buffer.buffer(state.value().bytes());
         setId(state.id());

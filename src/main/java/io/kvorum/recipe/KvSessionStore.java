@@ -144,7 +144,7 @@ public final class KvSessionStore implements SessionStore {
         return session instanceof KvSession ours
                 ? Future.succeededFuture(ours).compose(this::save)
                 : Future.failedFuture(new IllegalArgumentException(
-                        "The session belongs to another store; create it with this store's createSession"));
+                        "The session belongs to another store; create it with this store's createSession()"));
     }
 
     private Future<Void> save(KvSession session) {

@@ -131,7 +131,8 @@ public final class KvSharedData implements SharedData {
     /** Wraps an exception as the {@code withLock} of Vert.x does. */
     private static <T> Future<T> call(Supplier<Future<T>> block) {
         try {
-            return Objects.requireNonNull(block.get(), "The block of withLock returned null instead of a future");
+            return Objects.requireNonNull(
+                    block.get(), "The block passed to withLock() returned null instead of a future");
         } catch (RuntimeException e) {
             return Future.failedFuture(new VertxException(e));
         }

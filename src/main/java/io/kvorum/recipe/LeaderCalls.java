@@ -104,8 +104,8 @@ final class LeaderCalls implements Executor {
             interrupt();
             if (!returnsInTime()) {
                 LOG.warn(
-                        "Leadership of election {} has ended, but its listener is still in"
-                                + " elected(). Calling revoked() concurrently",
+                        "Lost leadership in election {} while the listener is still running elected(). Calling"
+                                + " revoked() concurrently",
                         Json.encode(name));
                 next.run();
             }

@@ -59,16 +59,17 @@ final class LockKey {
         PutOptions condition = read.found() ? PutOptions.DEFAULT.ifMatch(read.etag()) : PutOptions.DEFAULT.ifAbsent();
         return write(ours(false), condition.ttl(ttl(options.lease(), options.atLeast())))
                 .recover(failure -> failure instanceof ConditionFailedException
-                        ? held("another holder that has just acquired it")
+                        ? held("another caller that has just acquired it")
                         : Future.failedFuture(failure));
     }
 
     private String describeHolder(GetResult read) {
         JsonObject document = document(read);
         String holder =
-                document.getString("holder", "a value in the key \"" + key + "\" that was not written by a lock");
+                document.getString("holder", "an unknown holder (the key \"" + key + "\" contains a value that is not"
+                        + " a lock)");
         return document.containsKey("released") && read.expires() != null
-                ? holder + ", which has finished and keeps it until "
+                ? holder + ", which has finished but set a minimum hold time that lasts until "
                         + read.expires().truncatedTo(ChronoUnit.SECONDS)
                 : holder;
     }

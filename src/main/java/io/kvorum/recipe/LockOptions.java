@@ -72,7 +72,7 @@ public final class LockOptions {
      */
     public LockOptions maxWait(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("The wait for a lock must not be negative, found " + time);
+            throw new IllegalArgumentException("Lock wait time must not be negative, got " + time);
         }
         return new LockOptions(lease, time, margin, holder, atLeast, renew);
     }
@@ -122,7 +122,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not between 0 and 365 days
      */
     public LockOptions atLeast(Duration time) {
-        return new LockOptions(lease, maxWait, margin, holder, within("at-least time", time, Duration.ZERO), renew);
+        return new LockOptions(lease, maxWait, margin, holder, within("minimum hold time", time, Duration.ZERO), renew);
     }
 
     /**
@@ -149,7 +149,7 @@ public final class LockOptions {
     private static Duration within(String what, Duration time, Duration least) {
         if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(
-                    "The " + what + " of a lock must be " + text(least) + " to 365d, found " + text(time));
+                    "Lock " + what + " must be between " + text(least) + " and 365d, got " + text(time));
         }
         return time;
     }

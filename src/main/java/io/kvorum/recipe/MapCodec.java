@@ -84,7 +84,7 @@ final class MapCodec {
         String tag = tag(
                 value,
                 "A map value must be a String, number, Boolean, Character, UUID, Instant,"
-                        + " JsonObject (see its mapFrom), JsonArray, Buffer, byte[] or"
+                        + " JsonObject (see JsonObject.mapFrom), JsonArray, Buffer, byte[] or"
                         + " ClusterSerializable");
         return new Value(Value.text(value.toString()).bytes(), TYPE + tag);
     }
@@ -119,7 +119,7 @@ final class MapCodec {
         return SCALARS.stream()
                 .filter(scalar -> scalar.type().isInstance(object))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(expected + ", found "
+                .orElseThrow(() -> new IllegalArgumentException(expected + ", got "
                         + (object == null ? "null" : object.getClass().getName())))
                 .tag();
     }
@@ -152,8 +152,8 @@ final class MapCodec {
                     .newInstance();
         } catch (ReflectiveOperationException | ClassCastException e) {
             throw new IllegalArgumentException(
-                    "The class " + Json.encode(name) + " of a map value must be on the class path, public and"
-                            + " ClusterSerializable, with a public no-argument constructor",
+                    "Cannot read a map value of class " + Json.encode(name) + ". The class must be public, be on the"
+                            + " class path, implement ClusterSerializable and have a public no-argument constructor",
                     e);
         }
     }

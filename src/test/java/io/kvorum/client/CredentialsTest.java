@@ -241,9 +241,9 @@ class CredentialsTest {
                     throw new IllegalStateException(SECRET);
                 }),
                 "supplier threw");
-        isNotSent(options.tokenSupplier(() -> SECRET + "\nX: y"), "one word");
+        isNotSent(options.tokenSupplier(() -> SECRET + "\nX: y"), "printable ASCII characters");
         CompletableFuture<String> late = new CompletableFuture<>();
-        isNotSent(options.tokenSupplier(late::join).timeout(Duration.ofMillis(5)), "token file gave no response");
+        isNotSent(options.tokenSupplier(late::join).timeout(Duration.ofMillis(5)), "waiting for the token");
         late.complete(SECRET);
     }
 

@@ -54,8 +54,8 @@ class FullQueueTest {
     void the_refusal_says_what_to_change_and_does_not_count_against_the_node(boolean batching, Vertx vertx) {
         Throwable refusal = overfill(vertx, batching);
 
-        assertThat(refusal).isInstanceOf(UnavailableException.class).hasMessageContaining("raise waitQueue");
-        assertThat(refusal.getMessage().contains("Turn on batching")).isEqualTo(!batching);
+        assertThat(refusal).isInstanceOf(UnavailableException.class).hasMessageContaining("increase waitQueue");
+        assertThat(refusal.getMessage().contains("Enable batching")).isEqualTo(!batching);
         assertThat(transport.endpoints().inOrder()).noneMatch(transport.endpoints()::isInTrouble);
     }
 

@@ -81,17 +81,17 @@ class OptionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | need \"endpoints\", a list of strings",
-                "{\"endpoints\":\"h:1\"} | need \"endpoints\", a list of strings as in {\"endpoints\": [\"localhost:8080\"]}, found h:1",
-                "{\"endpoints\":[7]} | need \"endpoints\"",
+                "{} | \"endpoints\" must be a list of strings",
+                "{\"endpoints\":\"h:1\"} | \"endpoints\" must be a list of strings, as in {\"endpoints\": [\"localhost:8080\"]}, got h:1",
+                "{\"endpoints\":[7]} | \"endpoints\" must be a list",
                 "{\"endpoints\":[]} | at least one endpoint",
                 "{\"endpoints\":[\"ftp://h\"]} | An endpoint must look like",
                 "{\"endpoints\":[\"h:1\"],\"timeout\":5} | unknown field \"timeout\"; valid fields are backoffMs, batching,"
                         + " connectTimeoutMs,",
                 "{\"endpoints\":[\"h:1\"],\"timeoutMs\":\"5s\"} | \"timeoutMs\" must be a whole number",
                 "{\"endpoints\":[\"h:1\"],\"timeoutMs\":0} | at least 1 ms",
-                "{\"endpoints\":[\"h:1\"],\"connections\":0} | \"connections\" must be 1 to 2147483647, found 0",
-                "{\"endpoints\":[\"h:1\"],\"maxAnswerBytes\":4294967297} | \"maxAnswerBytes\" must be 1 to",
+                "{\"endpoints\":[\"h:1\"],\"connections\":0} | \"connections\" must be between 1 and 2147483647, got 0",
+                "{\"endpoints\":[\"h:1\"],\"maxAnswerBytes\":4294967297} | \"maxAnswerBytes\" must be between 1 and",
             })
     void json_that_holds_no_options_is_refused_with_what_is_wrong(String json, String expected) {
         assertThatThrownBy(() -> KvClientOptions.fromJson(new JsonObject(json)))

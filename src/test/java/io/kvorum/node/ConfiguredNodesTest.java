@@ -80,7 +80,7 @@ class ConfiguredNodesTest extends NodesTest {
         Future<Void> stopped = nodes.node("node1").stop();
         try {
             await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> Futures.await(client.get("k")))
-                    .hasMessageContaining("No node listens"));
+                    .hasMessageContaining("No node is listening"));
         } finally {
             held.complete(null);
         }

@@ -149,8 +149,8 @@ public class KvSharedDataTest {
     @Test
     void other_classes_are_neither_stored_nor_constructed() {
         AsyncMap<Object, Object> map = map("unsafe");
-        assertThatThrownBy(() -> map.put("k", new ArrayList<>())).hasMessageEndingWith("found java.util.ArrayList");
-        assertThatThrownBy(() -> map.get(null)).hasMessageEndingWith("found null");
+        assertThatThrownBy(() -> map.put("k", new ArrayList<>())).hasMessageEndingWith("got java.util.ArrayList");
+        assertThatThrownBy(() -> map.get(null)).hasMessageEndingWith("got null");
         byte[] named = Buffer.buffer()
                 .appendUnsignedShort(19)
                 .appendString("java.util.ArrayList")

@@ -233,7 +233,7 @@ class LeaseTest {
     @Test
     void a_value_that_is_no_lock_is_left_alone() {
         await(cluster.put("lock:job", "precious"));
-        assertThat(take(0).cause()).hasMessageContaining("was not written by a lock");
+        assertThat(take(0).cause()).hasMessageContaining("a value that is not a lock");
     }
 
     @Test

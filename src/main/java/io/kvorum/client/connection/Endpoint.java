@@ -59,8 +59,8 @@ public record Endpoint(boolean ssl, String host, int port, String prefix) {
 
     private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException(
-                "An endpoint must look like localhost:8080 or http://localhost:8080, found \"" + withoutSecrets(text)
-                        + "\"" + (text.contains("@") ? "; Kvorum takes a token, not a user and password" : ""));
+                "An endpoint must look like localhost:8080 or http://localhost:8080, got \"" + withoutSecrets(text)
+                        + "\"" + (text.contains("@") ? "; authenticate with a token, not a password" : ""));
     }
 
     /** Without the parts of a URL where people put passwords and tokens. */

@@ -47,18 +47,20 @@ public final class Handshakes {
         }
         if (WRONG_NAME.matcher(reason).find()) {
             return "the node's certificate is not valid for " + endpoint.host()
-                    + "; connect by a name that is in the certificate, or issue one for this name (" + reason + ")";
+                    + "; use a host name listed in the certificate, or reissue the certificate for this host ("
+                    + reason + ")";
         }
         if (refusedOurCertificate(failure)) {
-            return "the node rejected the client certificate; it must be unexpired, allow clientAuth,"
-                    + " and be issued by a CA that the node trusts";
+            return "the node rejected the client certificate; check that the certificate has not expired, allows"
+                    + " clientAuth, and was issued by a CA that the node trusts";
         }
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
             return "the node's certificate is not issued by a CA that this client trusts (" + reason
                     + "); specify the cluster's CA with --cacert or KvClientOptions.authorities";
         }
         if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
-            return "the node's certificate is not valid for a server (" + reason + "); replace it on the node";
+            return "the node's certificate is not valid for server authentication (" + reason + "); replace it on"
+                    + " the node";
         }
         return "the TLS handshake failed (" + reason + "); check that the port speaks TLS 1.2 or 1.3, or use http://";
     }

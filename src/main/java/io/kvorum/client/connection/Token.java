@@ -14,11 +14,11 @@ public record Token(String secret) implements Supplier<String> {
         secret = secret == null ? "" : secret.strip();
         if (secret.isEmpty()) {
             throw new IllegalArgumentException(
-                    "The token is empty; expected a token from kvorum token create, or a JWT");
+                    "The token is empty; expected a token from \"kvorum token create\", or a JWT");
         }
         if (secret.length() > LONGEST || !secret.chars().allMatch(c -> c > ' ' && c <= '~')) {
-            throw new IllegalArgumentException("The token must be one word of at most " + LONGEST
-                    + " visible ASCII characters, without \"Bearer\" before it");
+            throw new IllegalArgumentException("The token must consist of at most " + LONGEST
+                    + " printable ASCII characters, with no spaces and no \"Bearer\" prefix");
         }
     }
 

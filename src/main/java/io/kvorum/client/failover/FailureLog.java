@@ -51,7 +51,7 @@ public final class FailureLog {
 
     public void queueFull(Endpoint endpoint) {
         foundQueueFull = true;
-        add(endpoint, options.waitQueue() + " calls are already waiting, which is the limit set by waitQueue");
+        add(endpoint, "the client's queue is full (waitQueue is " + options.waitQueue() + ")");
     }
 
     public boolean foundQueueFull() {
@@ -85,8 +85,8 @@ public final class FailureLog {
             return "";
         }
         return options.batching()
-                ? ". Make fewer calls at once, or raise waitQueue"
-                : ". Turn on batching in KvClientOptions, make fewer calls at once, or raise waitQueue";
+                ? ". Reduce concurrency or increase waitQueue"
+                : ". Enable batching in KvClientOptions, reduce concurrency, or increase waitQueue";
     }
 
     public static String reason(Throwable failure) {

@@ -51,7 +51,7 @@ public final class DetachedAnswers {
         long announced = line.getLong(DetachedForm.BYTES);
         if (announced != bytes.length) {
             throw new IllegalArgumentException(
-                    WHAT + " announces a value of " + announced + " bytes, but has " + bytes.length);
+                    WHAT + " declares a value of " + announced + " bytes, but the actual length is " + bytes.length);
         }
         return new Value(bytes, Answers.text(line, "contentType"), line.getBoolean(DetachedForm.JSON, false));
     }

@@ -49,8 +49,8 @@ public record HttpCall<T>(
     public static final String REQUEST_ID = "X-Request-Id";
 
     private static final String TOO_LARGE_FOR_PROXY =
-            "A proxy in front of the node rejected the request as too large (413). Raise the"
-                    + " proxy's limit (client_max_body_size in nginx), or connect to a node directly";
+            "A proxy in front of the node rejected the request as too large (413). Increase the proxy's limit"
+                    + " (client_max_body_size in nginx), or connect to a node directly";
 
     private static final Set<Integer> HEAD_TOO_LONG = Set.of(414, 431);
 
@@ -161,9 +161,9 @@ public record HttpCall<T>(
             if (!(json.getValue("key") instanceof String other) || other.equals(key)) {
                 return json;
             }
-            String detail = "A proxy has changed the path, so the node " + (write ? "wrote" : "read") + " the key "
+            String detail = "A proxy rewrote the URL path, so the node " + (write ? "wrote" : "read") + " the key "
                     + Json.encode(other) + " instead of " + Json.encode(key)
-                    + ". The proxy must forward paths unchanged: in nginx, write proxy_pass without a"
+                    + ". The proxy must forward paths unchanged. In nginx, use proxy_pass without a"
                     + " path or trailing slash";
             throw write
                     ? Exceptions.unknownOutcome(
@@ -227,7 +227,7 @@ public record HttpCall<T>(
             }
             if (HEAD_TOO_LONG.contains(status)) {
                 String detail = "A proxy rejected the URL or headers as too long (" + status
-                        + "). Use a shorter key or token, or raise the proxy's limit";
+                        + "). Use a shorter key or token, or increase the proxy's limit";
                 return Exceptions.rejected(new Failure("", status, detail, requestId, null));
             }
             boolean wasTurnedAway = status >= 300 && status < 500 && !GAVE_UP.contains(status);
@@ -237,8 +237,8 @@ public record HttpCall<T>(
         /** What to tell of an answer that no node wrote. */
         public Failure outage() {
             String detail = "The response with status " + status
-                    + " is not a Kvorum response. Check that the address points to a node, or to a proxy"
-                    + " that forwards the request to one";
+                    + " is not a Kvorum response. Check that the address points to a node, or to a proxy in front"
+                    + " of a node";
             return new Failure("", status, detail, requestId, null);
         }
     }

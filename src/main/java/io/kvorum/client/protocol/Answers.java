@@ -269,7 +269,7 @@ public final class Answers {
             return new Value(Value.text(text).bytes(), contentType);
         }
         if (!json.containsKey("value")) {
-            throw new IllegalArgumentException("The response has no \"value\"");
+            throw new IllegalArgumentException("The response has no \"value\" field");
         }
         return documents.next(found);
     }
@@ -289,7 +289,7 @@ public final class Answers {
     public static String required(JsonObject json, String member) {
         String value = text(json, member);
         if (value == null) {
-            throw new IllegalArgumentException("The response has no \"" + member + "\"");
+            throw new IllegalArgumentException("The response has no \"" + member + "\" field");
         }
         return value;
     }

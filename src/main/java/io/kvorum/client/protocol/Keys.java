@@ -59,7 +59,7 @@ public final class Keys {
         try {
             Utf8.requireEncodable(key);
         } catch (IllegalArgumentException e) {
-            throw invalid("The key has an unpaired surrogate and is not valid Unicode");
+            throw invalid("The key is not valid Unicode: it contains an unpaired surrogate");
         }
     }
 

@@ -56,7 +56,7 @@ public final class Requests {
         }
         if (!fitsHeader(type)) {
             throw Exceptions.rejected(Failure.of(
-                    FailureCode.INVALID_REQUEST, "A content type must be printable ASCII, found \"" + type + "\""));
+                    FailureCode.INVALID_REQUEST, "The content type must be printable ASCII, got \"" + type + "\""));
         }
         return type;
     }

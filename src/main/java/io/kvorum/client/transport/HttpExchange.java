@@ -161,7 +161,7 @@ public final class HttpExchange<T> {
                     if (!done && renewed.succeeded()) {
                         beginWhenDue(preferred.get(0));
                     } else if (!done) {
-                        fail(summary("Nothing was sent. " + renewed.cause().getMessage()));
+                        fail(summary("The request was not sent. " + renewed.cause().getMessage()));
                     }
                 }));
         transport.authorization().renew(renewal);
@@ -268,7 +268,7 @@ public final class HttpExchange<T> {
             after(timeoutMillis, this::deadlinePassed);
             return;
         }
-        KvClientException failure = summary("No endpoint could take the request: ");
+        KvClientException failure = summary("No endpoint could accept the request: ");
         if (log().foundQueueFull()) {
             finish();
             timers.after(
@@ -390,7 +390,8 @@ public final class HttpExchange<T> {
         String limit = "no response within " + timeoutMillis + " ms";
         if (renewal != null) {
             transport.authorization().forget(renewal);
-            fail(summary("Nothing was sent. The token supplier or token file gave " + limit));
+            fail(summary("The request was not sent. Timed out after " + timeoutMillis + " ms waiting for the token"
+                    + " supplier or token file"));
             return;
         }
         for (Attempt attempt : attempts) {
@@ -405,7 +406,8 @@ public final class HttpExchange<T> {
         }
         fail(summary(
                 latest == null
-                        ? "Nothing was sent, because an earlier write of the key could still be applied"
+                        ? "The request was not sent: it timed out waiting behind an earlier write to the same key,"
+                                + " which may still be applied"
                         : "No endpoint responded in time: "));
     }
 
@@ -604,7 +606,8 @@ public final class HttpExchange<T> {
         private void unsend() {
             if (abandon != null && this == lastSent) {
                 countAsRival(-1);
-                payload.failed(Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "Nothing was sent")), true);
+                payload.failed(
+                        Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "The request was not sent")), true);
             }
             abandon = null;
         }

@@ -187,7 +187,7 @@ final class SharedBatch {
             if (result.body() == null) {
                 call.failed(transport.answerTooLong());
             } else if (status == 0) {
-                call.failed(new IOException("the call's result in the batch response is not a Kvorum response"));
+                call.failed(new IOException("the batch response has a malformed result for this call"));
             } else {
                 call.answered(new HttpCall.Answer(status, result.body(), id, null, false));
             }

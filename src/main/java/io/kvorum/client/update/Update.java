@@ -99,7 +99,8 @@ public final class Update {
             Function<Value, Future<Value>> change,
             PutOptions options) {
         if (options.ifMatch() != null || options.ifNoneMatch() != null) {
-            throw new IllegalArgumentException("An update sets its own condition; pass options without one");
+            throw new IllegalArgumentException(
+                    "update() sets its own condition; remove the condition from the options");
         }
         this.client = client;
         this.turns = turns;

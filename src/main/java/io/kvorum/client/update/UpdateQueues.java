@@ -113,9 +113,8 @@ public final class UpdateQueues implements Update.Turns {
         if (waiting == MOST_WAITING) {
             return Future.failedFuture(Exceptions.unavailable(Failure.of(
                     FailureCode.OVERLOADED,
-                    MOST_WAITING + " updates are already waiting for this client's earlier updates of their"
-                            + " keys, so this one was not applied; start fewer at once, or use add for a"
-                            + " counter")));
+                    "The update was not applied: this client already has " + MOST_WAITING + " updates queued behind"
+                            + " earlier updates to the same keys. Reduce concurrency, or use add() for counters")));
         }
         Ticket ticket = new Ticket(key, queue, holdMillis);
         ticket.context = vertx.getOrCreateContext();
@@ -140,8 +139,8 @@ public final class UpdateQueues implements Update.Turns {
         }
         ticket.granted.fail(Exceptions.unavailable(Failure.of(
                 FailureCode.DEADLINE_EXPIRED,
-                "The update was not applied, because its timeout passed while it waited for this client's other updates"
-                        + " of the key; start fewer at once, or raise the timeout")));
+                "The update was not applied: it timed out waiting behind this client's other updates to the same key."
+                        + " Reduce concurrency or increase the timeout")));
     }
 
     private void limitTurn(Ticket holder) {

@@ -183,7 +183,8 @@ public final class HttpWatch implements WatchTransport.Connection {
     }
 
     private void answered(HttpClientResponse response) {
-        response.exceptionHandler(broken -> finish(passing("the stream broke: " + FailureLog.reason(broken), broken)));
+        response.exceptionHandler(broken -> finish(passing("the stream was interrupted: "
+                + FailureLog.reason(broken), broken)));
         String type = String.valueOf(response.getHeader("Content-Type")).toLowerCase(Locale.ROOT);
         if (response.statusCode() != 200 || !type.startsWith(EVENTS)) {
             readRefusal(response);
@@ -208,7 +209,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     private KvClientException refusal(HttpClientResponse response, Buffer body) {
         if (response.statusCode() == 200) {
             transport.endpoints().failed(endpoint, begunNanos);
-            return passing("the response is not an event stream, so it is not a Kvorum response", null);
+            return passing("the reply is not a Kvorum response (expected an event stream)", null);
         }
         HttpCall.Answer answer =
                 new HttpCall.Answer(response.statusCode(), body, response.getHeader("X-Request-Id"), null, false);
@@ -233,7 +234,7 @@ public final class HttpWatch implements WatchTransport.Connection {
             finish(failure);
             return;
         } catch (RuntimeException malformed) {
-            finish(passing("an event is not a Kvorum event", malformed));
+            finish(passing("received an event that is not a Kvorum event", malformed));
             return;
         }
         handOver();
@@ -242,14 +243,14 @@ public final class HttpWatch implements WatchTransport.Connection {
     private void silent(Duration patience) {
         String limit = " within " + patience.toMillis() + " ms";
         if (renewal != null) {
-            finish(WatchAnswers.passing("The token supplier or token file gave no response" + limit, null));
+            finish(WatchAnswers.passing("The token supplier or token file did not provide a token" + limit, null));
             return;
         }
         transport.endpoints().failed(endpoint, begunNanos);
         String trouble = request == null
                 ? "no connection" + limit
-                : "no event" + limit + ", although a node sends one every 5 seconds. The node is stuck,"
-                        + " or a proxy buffers the stream: in nginx, set proxy_buffering off";
+                : "no event" + limit + " (expected every 5 seconds). Either the node is not responding, or a proxy is"
+                        + " buffering the stream. In nginx, set \"proxy_buffering off\"";
         finish(passing(trouble, null));
     }
 

@@ -44,7 +44,7 @@ public final class WatchAnswers {
             case "error" ->
                 throw Answers.isOwn(data)
                         ? lasting(Answers.failure(data, FailureCode.INTERNAL.status(), false, null))
-                        : passing("An error event is not a Kvorum event", null);
+                        : passing("Received an error event that is not a Kvorum event", null);
             default -> null;
         };
     }
@@ -66,7 +66,7 @@ public final class WatchAnswers {
     /** A node that is older than watch means to callers what a cluster in the middle of its upgrade means, so it has that code. */
     public static KvClientException tooOld(String node) {
         FailureCode code = FailureCode.LEVEL_NOT_REACHED;
-        String detail = node + " runs a release that does not support watches or waiting reads. Upgrade all nodes to"
+        String detail = node + " runs a version that does not support watches or long polls. Upgrade all nodes to"
                 + " 0.3.0 or later";
         return Exceptions.conflict(new Failure(code.code(), code.status(), detail, null, null));
     }
@@ -74,7 +74,8 @@ public final class WatchAnswers {
     static KvClientException tooLong(int longest) {
         return Exceptions.rejected(Failure.of(
                 FailureCode.TOO_LARGE,
-                "An event is longer than " + longest + " bytes. Raise maxAnswerBytes, or watch without values"));
+                "A watch event is larger than " + longest + " bytes. Increase maxAnswerBytes, or watch"
+                        + " without values"));
     }
 
     private static KvClientException lasting(KvClientException failure) {
@@ -92,7 +93,7 @@ public final class WatchAnswers {
 
     private static String checked(String id) {
         if (id == null || !Requests.fitsHeader(id)) {
-            throw new IllegalArgumentException("The event has no id to resume with");
+            throw new IllegalArgumentException("The event has no id to resume from");
         }
         return id;
     }

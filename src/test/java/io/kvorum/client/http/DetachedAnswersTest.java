@@ -76,7 +76,8 @@ class DetachedAnswersTest {
             Buffer cut = whole.getBuffer(0, length);
             assertThatRuntimeException().isThrownBy(() -> get("k", cut));
         }
-        assertThatThrownBy(() -> get("k", whole.appendString("!"))).hasMessageContaining("9 bytes, but has 10");
+        assertThatThrownBy(() -> get("k", whole.appendString("!")))
+                .hasMessageContaining("9 bytes, but the actual length is 10");
     }
 
     @Test

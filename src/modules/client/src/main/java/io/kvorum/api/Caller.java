@@ -141,7 +141,7 @@ final class Caller {
         try {
             listener.onCall(call.name(), Duration.ofNanos(System.nanoTime() - startNanos), failure);
         } catch (RuntimeException | LinkageError e) {
-            LOG.warn("The CallListener failed after a call of {}", call.name(), e);
+            LOG.warn("The CallListener threw an exception after a {} call", call.name(), e);
         }
     }
 

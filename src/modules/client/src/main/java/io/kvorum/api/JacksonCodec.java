@@ -40,12 +40,13 @@ final class JacksonCodec implements JsonCodec {
                 try {
                     return new JacksonCodec(mapper, type);
                 } catch (NoSuchMethodException e) {
-                    throw new IllegalArgumentException("This version of Jackson lacks " + e.getMessage(), e);
+                    throw new IllegalArgumentException(
+                            "This version of Jackson is not supported: it lacks the method " + e.getMessage(), e);
                 }
             }
         }
-        throw new IllegalArgumentException("Expected a Jackson 2 or 3 ObjectMapper, found a "
-                + mapper.getClass().getName() + "; implement JsonCodec for another mapper");
+        throw new IllegalArgumentException("Expected a Jackson 2 or 3 ObjectMapper, got "
+                + mapper.getClass().getName() + "; to use another mapper, implement JsonCodec");
     }
 
     /** Looks for Jackson at the first object, so that a program that stores only text neither needs it nor waits for it. */

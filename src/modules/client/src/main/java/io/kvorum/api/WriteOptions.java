@@ -84,7 +84,7 @@ public final class WriteOptions {
 
     DeleteOptions forDelete() {
         if (setsExpiry() || options.ifNoneMatch() != null) {
-            throw new IllegalArgumentException("A delete cannot have an expiry or ifAbsent()");
+            throw new IllegalArgumentException("A delete cannot set an expiry or use ifAbsent()");
         }
         return new DeleteOptions(options.w(), options.timeout(), options.context(), options.ifMatch());
     }

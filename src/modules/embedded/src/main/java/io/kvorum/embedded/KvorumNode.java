@@ -235,7 +235,8 @@ public final class KvorumNode implements AutoCloseable {
             }
             if (!config.http().listens()) {
                 throw new IllegalArgumentException(
-                        PORT + ": found -1, expected 0..65535, because clients can only reach this node over HTTP");
+                        PORT + " must be between 0 and 65535, got -1. HTTP cannot be disabled, because clients have"
+                                + " no other way to reach this node");
             }
             return config;
         }

@@ -20,7 +20,7 @@ final class TemporaryDirectory {
             return Files.createTempDirectory("kvorum-");
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Cannot create a directory in java.io.tmpdir (" + e + "); give the node a dataDir", e);
+                    "Cannot create a directory in java.io.tmpdir (" + e + "); set the node's dataDir instead", e);
         }
     }
 

@@ -28,7 +28,7 @@ record ClusterHealth(String status, Map<String, Object> details) {
         if (details.get("members") instanceof Number members
                 && details.get("reachable") instanceof Number reachable
                 && reachable.intValue() <= members.intValue() / 2) {
-            details.put("error", "The node cannot reach a majority of the members");
+            details.put("error", "The node cannot reach a majority of the cluster members");
             return new ClusterHealth("DOWN", details);
         }
         return new ClusterHealth("UP", details);

@@ -38,7 +38,8 @@ final class EarlyDynamicProperties implements InstantiationAwareBeanPostProcesso
         for (String registrar : beans.getBeanNamesForType(DynamicPropertyRegistrar.class, true, false)) {
             if (beans.isCurrentlyInCreation(registrar)) {
                 LOG.warn(
-                        "The DynamicPropertyRegistrar {} depends on the Kvorum client, so its properties cannot reach that client",
+                        "The DynamicPropertyRegistrar {} depends on the Kvorum client, so its properties are"
+                                + " registered too late to configure the client",
                         registrar);
                 return;
             }

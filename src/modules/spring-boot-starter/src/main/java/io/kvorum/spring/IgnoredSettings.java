@@ -61,8 +61,9 @@ final class IgnoredSettings implements SmartInitializingSingleton {
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(
-                    "The starter does not apply {} to the application's own Kvorum bean. "
-                            + "If the bean does not read them itself, replace it with a KvorumBuilderCustomizer",
+                    "The starter ignores {}, because the application declares its own Kvorum bean."
+                            + " Unless that bean applies these settings itself, replace it with a"
+                            + " KvorumBuilderCustomizer",
                     ignored);
         }
     }

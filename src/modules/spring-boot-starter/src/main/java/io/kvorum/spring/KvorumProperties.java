@@ -108,7 +108,7 @@ public record KvorumProperties(
             public Events {
                 if (maxMemory.toMegabytes() < 1) {
                     throw new IllegalArgumentException(
-                            "kvorum.session.events.max-memory is " + maxMemory + ", but must be at least 1MB");
+                            "kvorum.session.events.max-memory must be at least 1MB, got " + maxMemory);
                 }
             }
         }

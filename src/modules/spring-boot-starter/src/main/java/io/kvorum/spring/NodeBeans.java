@@ -49,10 +49,11 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client uses the default of {}, not the KvorumNode beans {}. To use a node, declare it in a @TestConfiguration, "
+                    "The client ignores the KvorumNode beans {} and uses the default value of {}. To connect to an"
+                            + " embedded node, declare it in a @TestConfiguration, "
                             + "or declare a KvorumConnectionDetails bean with its URL",
-                    ENDPOINTS,
-                    nodes);
+                    nodes,
+                    ENDPOINTS);
         }
         return chosen.stream()
                 .map(node -> beans.getBean(node, KvorumNode.class).url())

@@ -23,8 +23,9 @@ final class SessionRequirements extends SpringBootCondition {
     /** The remedy for the first thing that is missing. */
     static Optional<String> unmet(Environment environment, ClassLoader classLoader) {
         if (!ClassUtils.isPresent("org.springframework.session.SessionRepository", classLoader)) {
-            return Optional.of("Add the dependency org.springframework.session:spring-session-core, "
-                    + "or under Spring Boot 4 org.springframework.boot:spring-boot-session");
+            return Optional.of("Spring Session is not on the class path. Add the dependency"
+                    + " org.springframework.session:spring-session-core (with Spring Boot 4,"
+                    + " org.springframework.boot:spring-boot-session)");
         }
         // Without Boot's support sessions would seem to work, but spring.session.* and the settings of the cookie would
         // not all count.
@@ -34,8 +35,9 @@ final class SessionRequirements extends SpringBootCondition {
                     + "org.springframework.boot:spring-boot-session. Add it, or set kvorum.session.enabled=false");
         }
         if (namespace(environment).isEmpty()) {
-            return Optional.of("Set spring.application.name or kvorum.session.namespace. Applications with the"
-                    + " same name share their sessions, and therefore their logins");
+            return Optional.of("No session namespace is configured. Set spring.application.name or"
+                    + " kvorum.session.namespace. Applications that use the same namespace share sessions, and"
+                    + " therefore logins");
         }
         return Optional.empty();
     }

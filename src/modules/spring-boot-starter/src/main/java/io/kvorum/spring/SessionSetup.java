@@ -55,7 +55,7 @@ final class SessionSetup {
                     .hasResult();
             if (!applied) {
                 LOG.warn(
-                        "{} customizes another session store, and has no effect. Make it a {}<{}>",
+                        "{} has no effect, because it customizes another session store. Change its type to {}<{}>",
                         customizer.getClass().getName(),
                         type.getSimpleName(),
                         repository.getClass().getSimpleName());
@@ -73,7 +73,8 @@ final class SessionSetup {
                     throw new InvalidConfigurationPropertyValueException(
                             name,
                             text,
-                            "Every session would expire immediately. For sessions that never" + " expire, use -1");
+                            "A timeout of 0 would expire every session immediately. For sessions that never"
+                                    + " expire, use -1");
                 }
                 return timeout;
             }
@@ -91,7 +92,9 @@ final class SessionSetup {
         }
         for (String bean : List.of("springSessionDefaultRedisSerializer", "springSessionConversionService")) {
             if (context.containsBean(bean) && context.getBeanNamesForType(SessionSerializer.class).length == 0) {
-                LOG.warn("The bean {} has no effect on sessions in Kvorum. Declare a SessionSerializer bean", bean);
+                LOG.warn(
+                        "The bean {} has no effect on sessions in Kvorum. Declare a SessionSerializer bean instead",
+                        bean);
             }
         }
     }

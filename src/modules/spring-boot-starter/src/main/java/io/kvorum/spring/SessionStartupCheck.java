@@ -31,7 +31,8 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                     "org.springframework.security.core.session.SessionRegistryImpl",
                     "org.springframework.security.core.session.InMemoryReactiveSessionRegistry")) {
                 LOG.warn(
-                        "With the bean {}, maximumSessions counts only the logins on this server. Remove it to count all",
+                        "maximumSessions counts only the logins on this server, because the bean {} is an in-memory"
+                                + " session registry. Remove that bean to count logins on all servers",
                         bean);
             }
             return;
@@ -42,14 +43,15 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
         }
         if (context.getEnvironment().getProperty("kvorum.session.events.enabled", Boolean.class, false)) {
             throw new IllegalStateException(
-                    "kvorum.session.events.enabled is true, but Kvorum does not store the sessions. " + remedy());
+                    "kvorum.session.events.enabled is true, but sessions are not stored in Kvorum. " + remedy());
         }
         if (enabled != null) {
             // No failure, because such an application did start with 0.3.0.
-            LOG.error("kvorum.session.enabled is true, but Kvorum does not store the sessions. {}", remedy());
+            LOG.error("kvorum.session.enabled is true, but sessions are not stored in Kvorum. {}", remedy());
         } else if (hasSessionProperties() || isWebFluxWithoutStore()) {
             LOG.warn(
-                    "Kvorum does not store the sessions. If that is intended, set kvorum.session.enabled=false. {}",
+                    "Sessions are not stored in Kvorum. {}. If you do not want sessions in Kvorum, set"
+                            + " kvorum.session.enabled=false",
                     remedy());
         }
     }
@@ -59,10 +61,11 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                 context.getBeansOfType(ConfigurableSessionRepository.class).values()) {
             if (!repository.isEncrypting()) {
                 LOG.warn(
-                        "Sessions are stored unencrypted, so anyone who reads their keys or a backup can take over the logins. "
-                                + "Generate a secret with \"openssl rand -base64 32\", and set kvorum.session.secret, "
-                                + "or call setSecrets on a repository that you declare. "
-                                + "If other servers are running, first deploy none,SECRET to all, and then SECRET");
+                        "Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
+                                + " hijack them. Generate a secret with \"openssl rand -base64 32\" and set"
+                                + " kvorum.session.secret (or call setSecrets() if you declare your own repository)."
+                                + " For a rolling update, first set the property to \"none,SECRET\" on all servers,"
+                                + " then to \"SECRET\"");
             }
         }
     }
@@ -89,12 +92,13 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
     private String remedy() {
         if (!otherStores().isEmpty()) {
             return "The beans " + otherStores()
-                    + " store them. Remove those beans, or whatever declares them, such as"
+                    + " provide another session store. Remove those beans, or whatever declares them, such as"
                     + " @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
                 .orElse(
-                        "Sessions need a servlet or WebFlux application, without another store or a webSessionManager bean of its own");
+                        "Kvorum can store sessions only for a servlet or WebFlux application that has no other"
+                                + " session store and no custom webSessionManager bean");
     }
 
     static List<String> beans(ApplicationContext context, String... types) {

@@ -203,9 +203,9 @@ class KvorumAutoConfigurationIT {
             kvorum.ssl.authorities=absent.pem                    | absent.pem
             kvorum.ssl.bundle=absent                             | Property kvorum.ssl.bundle
             kvorum.ssl.key=key.pem                               | Set both kvorum.ssl.certificate and kvorum.ssl.key
-            kvorum.session.allowed-classes=*                     | kvorum.session.allowed-classes has
+            kvorum.session.allowed-classes=*                     | kvorum.session.allowed-classes contains an invalid pattern
             spring.application.name=                             | Set spring.application.name or kvorum.session.namespace
-            spring.session.timeout=0                             | Every session would expire immediately
+            spring.session.timeout=0                             | A timeout of 0 would expire every session immediately
             """)
     void wrong_property_stops_the_start_and_shows_no_secret(String properties, String message) {
         application.withPropertyValues(properties.split(";")).run(context -> {

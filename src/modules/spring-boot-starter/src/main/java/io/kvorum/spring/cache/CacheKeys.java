@@ -190,8 +190,9 @@ final class CacheKeys {
             return ((Date) key).toInstant().toString();
         } else if (!HAS_TO_STRING.get(key.getClass())) {
             throw new IllegalArgumentException(
-                    key.getClass().getName() + " cannot be part of a cache key, because it has no toString(). "
-                            + "Add one, make it a record, or choose the key, as in @Cacheable(key = \"#order.id\")");
+                    key.getClass().getName() + " cannot be part of a cache key, because it does not override"
+                            + " toString(). Override toString(), make the class a record, or specify the key, as in"
+                            + " @Cacheable(key = \"#order.id\")");
         }
         return key.toString();
     }

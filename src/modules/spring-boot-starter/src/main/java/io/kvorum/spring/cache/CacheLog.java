@@ -24,7 +24,7 @@ final class CacheLog {
     /** Counts a value that is not cached, and warns of it. */
     void skipped(String reason, Throwable cause) {
         skips.increment();
-        warn("a value is not cached, because " + reason, cause);
+        warn("a value was not cached, because " + reason, cause);
     }
 
     synchronized void warn(String problem, Throwable cause) {

@@ -183,11 +183,11 @@ final class CacheStore {
                 .exceptionallyCompose(failure -> {
                     String code = code(failure);
                     if (code.endsWith("too_large")) {
-                        log.skipped("it exceeds the nodes' limits.valueBytes", failure);
+                        log.skipped("it exceeds the cluster's value size limit (limits.valueBytes)", failure);
                     } else if (code.equals(QUOTA_EXCEEDED)) {
-                        log.skipped("its quota is used up", failure);
+                        log.skipped("a storage quota was exceeded", failure);
                     } else if (NO_ROOM.contains(code)) {
-                        log.skipped("the nodes are full", failure);
+                        log.skipped("the nodes are out of space", failure);
                     } else {
                         return CompletableFuture.failedStage(failure);
                     }

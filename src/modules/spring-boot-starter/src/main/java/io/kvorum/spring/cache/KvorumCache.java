@@ -225,7 +225,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
     private void finish(CompletionStage<Void> write) {
         if (HAS_REACTOR && Schedulers.isInNonBlockingThread()) {
             write.exceptionally(failure -> {
-                log.warn("a write failed, so an old entry may stay until it expires", failure);
+                log.warn("a write failed, so a stale entry may remain until it expires", failure);
                 return null;
             });
         } else {
@@ -266,11 +266,11 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         }
         try {
             if (bytes.length == 0 || bytes[0] != OBJECT) {
-                throw new IOException("it was not written by a cache");
+                throw new IOException("the value was not written by a Kvorum cache");
             }
             return Optional.of(serializer.deserialize(name, Arrays.copyOfRange(bytes, 1, bytes.length)));
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
-            log.warn("an entry cannot be read and counts as a miss", e);
+            log.warn("an entry cannot be read and is treated as a miss", e);
             return Optional.empty();
         }
     }

@@ -104,14 +104,14 @@ public final class KvorumCacheAutoConfiguration {
             return () -> {
                 String but = "kvorum.cache.enabled is true, but ";
                 String type = context.getEnvironment().getProperty(TYPE, "");
-                Assert.state(type.isEmpty(), but + TYPE + " is " + type + ". Remove one of the two");
+                Assert.state(type.isEmpty(), but + TYPE + " is " + type + ". Remove one of the two properties");
                 Assert.state(
                         !beansOf(CacheAspectSupport.class, context).isEmpty(),
                         but + "caching is off. Add @EnableCaching to a configuration class");
                 Assert.state(
                         context.getBeanProvider(CacheManager.class).stream()
                                 .anyMatch(manager -> AopUtils.getTargetClass(manager) == KvorumCacheManager.class),
-                        but + "the application declares the cache manager " + beansOf(CacheManager.class, context)
+                        but + "the application declares its own cache manager " + beansOf(CacheManager.class, context)
                                 + ". Remove that bean or the property");
             };
         }
@@ -138,7 +138,9 @@ public final class KvorumCacheAutoConfiguration {
                 .findFirst()
                 .orElseThrow(
                         () -> new IllegalStateException(
-                                "Set spring.application.name or kvorum.cache.namespace. Applications with the same name share their caches"));
+                                "No cache namespace is configured. Set spring.application.name or"
+                                        + " kvorum.cache.namespace. Applications that use the same namespace"
+                                        + " share caches"));
     }
 
     private static CacheSerializer javaSerializer(KvorumCacheProperties cache, ApplicationContext context) {

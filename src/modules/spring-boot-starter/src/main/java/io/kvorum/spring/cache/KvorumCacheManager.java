@@ -38,7 +38,7 @@ public final class KvorumCacheManager implements CacheManager {
      * for closing the client.
      */
     public KvorumCacheManager(Kvorum kv, String namespace, CacheSerializer serializer) {
-        Assert.hasText(namespace, "The namespace of the caches must not be empty");
+        Assert.hasText(namespace, "The cache namespace must not be empty");
         this.kv = Objects.requireNonNull(kv, "kv");
         this.namespace = namespace;
         this.serializer = Objects.requireNonNull(serializer, "serializer");
@@ -80,13 +80,13 @@ public final class KvorumCacheManager implements CacheManager {
     }
 
     private void requireUnused() {
-        Assert.state(caches.isEmpty(), "Configure the cache manager before its first cache is used");
+        Assert.state(caches.isEmpty(), "Configure the cache manager before any cache is used");
     }
 
     private static Duration checked(Duration ttl) {
         Assert.isTrue(
                 ttl != null && (ttl.isZero() || ttl.toMillis() >= 1),
-                "A time to live must be at least 1ms, or 0 for entries that never expire");
+                "The time to live must be at least 1ms, or 0 for entries that never expire");
         return ttl;
     }
 

@@ -86,7 +86,7 @@ final class BeanSnapshot {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.debug("A property of a bean is left out of the rollback", e);
+            LOG.debug("Skipping a bean property during rollback", e);
         }
     }
 }

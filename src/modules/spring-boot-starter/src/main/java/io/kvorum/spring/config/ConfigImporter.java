@@ -68,13 +68,14 @@ final class ConfigImporter implements ApplicationListener<SpringApplicationEvent
             if (!ImportedProperties.areEmpty(read)) {
                 return read;
             }
-            problem = "no key starts with any of " + names;
+            problem = "no keys were found under " + names;
         } catch (KvorumException e) {
-            problem = e.getMessage() + ". Check kvorum.endpoints, and that the account may read " + names;
+            problem = e.getMessage() + ". Check kvorum.endpoints, and make sure that the account has permission"
+                    + " to read " + names;
         }
         if (!location.isOptional()) {
             throw new IllegalStateException(location + " cannot be imported: " + problem
-                    + ". To start without it, import optional:" + location);
+                    + ". To start without this import, change it to \"optional:" + location + "\"");
         }
         log.warn("Starting without " + location + ": " + problem);
         return List.of();

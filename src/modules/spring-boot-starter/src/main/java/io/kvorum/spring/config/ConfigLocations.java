@@ -49,7 +49,7 @@ final class ConfigLocations implements ConfigDataLocationResolver<ConfigResource
         if (folder.isBlank() || folder.startsWith("//") || folder.contains(";")) {
             throw new IllegalArgumentException("An import from Kvorum must name one key prefix, as in"
                     + " spring.config.import=kvorum:config/shop/. Separate several imports with"
-                    + " commas, and name the nodes in kvorum.endpoints");
+                    + " commas, and set the node addresses in kvorum.endpoints");
         }
         return folder;
     }

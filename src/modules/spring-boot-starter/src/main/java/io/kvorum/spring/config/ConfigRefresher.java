@@ -55,7 +55,8 @@ final class ConfigRefresher implements SmartLifecycle, ApplicationListener<Envir
                 && context.getEnvironment().getPropertySources().stream()
                         .anyMatch(source -> source.getName().startsWith(ConfigLocations.SCHEME))) {
             LOG.error(
-                    "Changes in Kvorum do not reach the application, because a library has wrapped its property sources. Have that library skip {}",
+                    "Configuration changes in Kvorum will not be applied, because a library has wrapped the"
+                            + " application's property sources. Configure that library to skip {}",
                     ImportedProperties.class.getName());
         }
         if (watches && !current.isEmpty()) {

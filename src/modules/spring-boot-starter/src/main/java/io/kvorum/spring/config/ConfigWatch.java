@@ -84,11 +84,11 @@ final class ConfigWatch implements AutoCloseable {
             mirrors.put(resource, opened.onChange((key, entry) -> onChange(resource, opened)));
             reportSoon();
             if (failing.remove(resource)) {
-                LOG.info("Changes to {} are reaching the application again", resource);
+                LOG.info("Resumed watching {} for configuration changes", resource);
             }
         } catch (RuntimeException e) {
             if (!thread.isShutdown() && failing.add(resource)) {
-                LOG.warn("Changes to {} are not reaching the application, will retry: {}", resource, e.getMessage());
+                LOG.warn("Cannot watch {} for configuration changes, will retry: {}", resource, e.getMessage());
             }
         }
     }
@@ -119,8 +119,8 @@ final class ConfigWatch implements AutoCloseable {
             awaitsRestore |= e instanceof ImportedProperties.EmptyImportException;
             if (!thread.isShutdown()) {
                 LOG.error(
-                        "The configuration in Kvorum cannot be applied. The previous"
-                                + " configuration stays in effect until you correct it",
+                        "The new configuration in Kvorum cannot be applied. The previous configuration stays in"
+                                + " effect until you fix the error",
                         e);
             }
         }
@@ -172,7 +172,7 @@ final class ConfigWatch implements AutoCloseable {
         thread.shutdownNow();
         try (kv) {
             if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A refresh of the configuration is still running as the application stops");
+                LOG.warn("A configuration refresh is still running at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

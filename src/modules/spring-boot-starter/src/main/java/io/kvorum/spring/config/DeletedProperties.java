@@ -28,7 +28,8 @@ final class DeletedProperties {
                 }
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "The bean {} may keep the deleted properties {} until a restart",
+                        "The bean {} may keep the old values of the deleted properties {} until the application"
+                                + " restarts",
                         bean.getName(),
                         ImportedProperties.printable(deleted),
                         e);

@@ -87,7 +87,7 @@ final class ImportedProperties extends MapPropertySource {
         private static final long serialVersionUID = 1L;
 
         EmptyImportException(ConfigDataLocation location) {
-            super(location + " no longer has any keys. Restore them, or write them again");
+            super(location + " no longer has any keys. Restore the keys from a backup, or write them again");
         }
     }
 
@@ -99,7 +99,8 @@ final class ImportedProperties extends MapPropertySource {
             Page page = kv.list(ListOptions.prefix(resource.prefix).values().after(after));
             Assert.state(
                     !page.isPartial(),
-                    () -> resource + " cannot be imported: the account may read only some of its keys. Give it read:"
+                    () -> resource + " cannot be imported: the account may read only some of the keys under this"
+                            + " prefix. Grant it the permission read:"
                             + resource.prefix);
             entries.addAll(page.entries());
             after = page.next().orElse(null);
@@ -117,12 +118,14 @@ final class ImportedProperties extends MapPropertySource {
             }
             if (READ_BEFORE_IMPORT.stream().anyMatch(property::startsWith)) {
                 throw unusable(
-                        entry, "profiles and imports are resolved before Kvorum is read. Set it in the application");
+                        entry, "profiles and imports are resolved before Kvorum is read. Set this property in the"
+                                + " application's own configuration");
             }
             if (properties.put(property, text(entry)) != null) {
                 throw unusable(
                         entry,
-                        "another key names the same property, since a slash counts as a dot. Delete one of them");
+                        "another key maps to the same property (slashes are converted to dots). Delete one of the"
+                                + " two keys");
             }
         }
         return new ImportedProperties(resource, cluster, properties);

@@ -23,8 +23,9 @@ public final class KvorumConfigAutoConfiguration {
     SmartInitializingSingleton kvorumConfigCheck(ApplicationContext context) {
         return () -> Assert.state(
                 !refresh(context).orElse(false) || context.containsBean("kvorumConfigRefresher"),
-                "kvorum.config.refresh is true, but Spring Cloud's refresh is missing. "
-                        + "Add org.springframework.cloud:spring-cloud-context, and leave spring.cloud.refresh.enabled on");
+                "kvorum.config.refresh is true, but Spring Cloud's refresh support is not available. Add"
+                        + " org.springframework.cloud:spring-cloud-context, and do not disable"
+                        + " spring.cloud.refresh.enabled");
     }
 
     private static BindResult<Boolean> refresh(ApplicationContext context) {

@@ -134,7 +134,7 @@ final class RefreshCheck {
                 .filter(unused -> failure(trial, previous).isEmpty())
                 .ifPresent(cause -> {
                     throw new IllegalStateException(
-                            "The application would not start with the new values for " + subject, cause);
+                            "The application would fail to start with the new values for " + subject, cause);
                 });
     }
 

@@ -123,8 +123,8 @@ final class AllowedClasses {
         this.property = property;
         for (String pattern : ofApplication) {
             if (!CLASS_OR_PACKAGE.matcher(pattern).matches()) {
-                throw new IllegalArgumentException(property + " has the invalid pattern \"" + pattern
-                        + "\". Name a class (com.shop.Cart), a package (com.shop.*), or a"
+                throw new IllegalArgumentException(property + " contains an invalid pattern \"" + pattern
+                        + "\". Specify a class (com.shop.Cart), a package (com.shop.*), or a"
                         + " package and its subpackages (com.shop.**)");
             }
         }

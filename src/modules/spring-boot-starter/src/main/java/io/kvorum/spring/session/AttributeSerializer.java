@@ -52,7 +52,7 @@ final class AttributeSerializer {
             try {
                 return java.deserialize(bytes);
             } catch (IOException e) {
-                LOG.trace("The application's serializer may use Java serialization too, with other classes", e);
+                LOG.trace("Built-in Java deserialization failed; trying the application's serializer", e);
             }
         }
         return custom.deserialize(bytes);
@@ -63,7 +63,10 @@ final class AttributeSerializer {
         try {
             return deserialize(bytes);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("The session attribute \"{}\" cannot be read and counts as absent: {}", oneLine(name), reason(e));
+            LOG.warn(
+                    "The session attribute \"{}\" cannot be read and is treated as absent: {}",
+                    oneLine(name),
+                    reason(e));
             return null;
         }
     }

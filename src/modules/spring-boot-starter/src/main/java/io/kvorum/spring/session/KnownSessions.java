@@ -58,13 +58,13 @@ final class KnownSessions {
         }
         boolean isNew = !remove(key);
         if (sessions.size() >= maxSessions) {
-            warnOnce("Events of some sessions will be missing");
+            warnOnce("Some session events will not be published");
             return false;
         }
         SessionData data = session.data();
         boolean fits = attributeBytes + weight(data) <= maxAttributeBytes;
         if (!fits) {
-            warnOnce("Events of some sessions will lack the attributes");
+            warnOnce("Some session events will not include session attributes");
         }
         SessionData kept = new SessionData(
                 data.created(), data.accessed(), data.timeout(), fits ? data.attributes() : Map.of(), Optional.empty());
@@ -120,7 +120,8 @@ final class KnownSessions {
     private void warnOnce(String consequence) {
         if (warnings.add(consequence)) {
             LOG.warn(
-                    "{}, because {} sessions fill kvorum.session.events.max-memory. Raise it",
+                    "{}, because the memory for tracking sessions is full ({} sessions). Increase"
+                            + " kvorum.session.events.max-memory",
                     consequence,
                     sessions.size());
         }

@@ -79,7 +79,7 @@ final class PrincipalIndex {
                     .map(SessionKeys::hash);
         } catch (ExpressionException | ClassCastException e) {
             LOG.warn(
-                    "A session is not indexed, because its attributes {} name no principal: {}",
+                    "A session was not indexed, because no principal name could be read from its attributes {}: {}",
                     PRINCIPAL_ATTRIBUTES,
                     e.toString());
             return Optional.empty();
@@ -151,7 +151,7 @@ final class PrincipalIndex {
     private static CompletionStage<Void> bestEffort(CompletionStage<?> cleanup) {
         return cleanup.handle((result, failure) -> {
             if (failure != null) {
-                LOG.debug("An unused key of the session index was not cleaned up", failure);
+                LOG.debug("Failed to delete an unused session index key", failure);
             }
             return null;
         });

@@ -55,13 +55,14 @@ final class SessionCipher {
     }
 
     private static SecretKeySpec parse(String text, int position) {
-        String which = "Secret " + position + " of kvorum.session.secret ";
+        String which = "Secret " + position + " in kvorum.session.secret ";
         // Spring Boot binds an unresolved placeholder as it is, and its name would make a guessable secret.
-        Assert.isTrue(!text.contains("${"), which + "has an unresolved placeholder. Set the variable that it names");
+        Assert.isTrue(!text.contains("${"), which + "has an unresolved placeholder. Define the variable that the"
+                + " placeholder refers to");
         Assert.isTrue(
                 text.length() >= MIN_SECRET_LENGTH,
                 which + "must have at least " + MIN_SECRET_LENGTH
-                        + " characters. Generate one with: openssl rand -base64 32");
+                        + " characters. Generate a secret with \"openssl rand -base64 32\"");
         return new SecretKeySpec(text.getBytes(UTF_8), HMAC);
     }
 
@@ -104,7 +105,8 @@ final class SessionCipher {
             }
         }
         throw new IOException(
-                "The value is damaged, or its secret is missing from kvorum.session.secret on this server");
+                "The value is corrupt, or was encrypted with a secret that is missing from kvorum.session.secret on"
+                        + " this server");
     }
 
     private static Optional<byte[]> decryptWith(SecretKeySpec secret, String key, byte[] stored) {

@@ -108,7 +108,7 @@ record SessionData(
                 trailer.get().write(out);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("The name of a session attribute has more than 65,535 bytes", e);
+            throw new UncheckedIOException("A session attribute name is longer than 65,535 bytes", e);
         }
         return bytes.toByteArray();
     }
@@ -117,7 +117,7 @@ record SessionData(
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
-            throw new IOException("The value has format " + format + ", expected " + FORMAT);
+            throw new IOException("Unsupported session format: expected " + FORMAT + ", got " + format);
         }
         Instant created = Instant.ofEpochMilli(in.readLong());
         Instant accessed = Instant.ofEpochMilli(in.readLong());

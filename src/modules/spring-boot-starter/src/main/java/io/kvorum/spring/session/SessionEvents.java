@@ -65,20 +65,21 @@ public final class SessionEvents implements AutoCloseable {
         if (Retries.isOutage(failure)) {
             if (!warned) {
                 LOG.warn(
-                        "Events for expired sessions and from other servers are delayed until the cluster responds: {}",
+                        "Session expiry events and session events from other servers are delayed until the cluster"
+                                + " responds: {}",
                         failure.getMessage());
             }
             warned = true;
             reopenAfter(SECONDS_AFTER_OUTAGE);
         } else if (failure instanceof KvorumException) {
             LOG.error(
-                    "Events for expired sessions and from other servers are missing, because"
-                            + " the cluster refuses the watch. Remove the cause, or set"
-                            + " kvorum.session.events.enabled=false: {}",
+                    "Session expiry events and session events from other servers are not being published, because the"
+                            + " cluster rejected the watch. Fix the cause, or set"
+                            + " kvorum.session.events.enabled=false. Cause: {}",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);
         } else {
-            LOG.error("Events for expired sessions and from other servers have stopped", failure);
+            LOG.error("Session expiry events and session events from other servers have stopped", failure);
         }
     }
 

@@ -175,7 +175,7 @@ final class SessionStore {
     /** The request has lost nothing, and the next one tries again. */
     private static CompletionStage<Void> notProlonged(Throwable failure) {
         if (SessionClient.unwrap(failure) instanceof KvorumException e) {
-            LOG.warn("The expiry of a session was not extended: {}", e.getMessage());
+            LOG.warn("Failed to extend a session's expiry: {}", e.getMessage());
             return completedFuture(null);
         }
         return failedFuture(failure);

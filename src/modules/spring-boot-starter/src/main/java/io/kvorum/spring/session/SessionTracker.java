@@ -125,7 +125,7 @@ final class SessionTracker {
         try {
             listener.on(type, session.id(), session.data());
         } catch (RuntimeException e) {
-            LOG.error("A listener failed on the session event {}", type, e);
+            LOG.error("A listener threw an exception while handling the session event {}", type, e);
         }
     }
 }

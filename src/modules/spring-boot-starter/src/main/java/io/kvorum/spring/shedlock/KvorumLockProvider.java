@@ -90,7 +90,7 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
             if (!held.isEmpty()) {
                 LOG.warn(
                         "The jobs {} are still running, so they stay locked until"
-                                + " lockAtMostFor has elapsed. To let jobs finish, raise"
+                                + " lockAtMostFor has elapsed. To let jobs finish before shutdown, increase"
                                 + " spring.lifecycle.timeout-per-shutdown-phase",
                         held.values());
             }

@@ -483,7 +483,9 @@ class KvorumCacheIT {
         }
 
         assertThat(meters.get("cache.skips").functionCounter().count()).isEqualTo(6);
-        assertThat(log).containsOnlyOnce("must implement java.io.Serializable").containsOnlyOnce("has no toString()");
+        assertThat(log)
+                .containsOnlyOnce("must implement java.io.Serializable")
+                .containsOnlyOnce("does not override toString()");
     }
 
     @ParameterizedTest

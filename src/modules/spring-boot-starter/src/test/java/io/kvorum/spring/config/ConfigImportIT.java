@@ -159,9 +159,9 @@ class ConfigImportIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            kvorum:absent/          | a=b                        | no key starts with any of [absent/]
+            kvorum:absent/          | a=b                        | no keys were found under [absent/]
             kvorum:                 | a=b                        | must name one key prefix
-            kvorum:twice/           | a=b                        | another key names the same property
+            kvorum:twice/           | a=b                        | another key maps to the same property
             kvorum:bytes/           | a=b                        | The key bytes/a cannot be imported
             kvorum:late/            | a=b                        | profiles and imports are resolved
             optional:kvorum:absent/ | kvorum.endpoint=a          | were left unbound

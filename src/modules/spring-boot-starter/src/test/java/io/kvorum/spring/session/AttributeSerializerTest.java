@@ -212,7 +212,8 @@ class AttributeSerializerTest {
     @ParameterizedTest
     @ValueSource(strings = {"*", "**", "c*", "a.B;*", "maxdepth=1000", "java.base/*", "com.shop.", ""})
     void pattern_that_is_no_class_or_package_is_refused(String pattern) {
-        assertThatThrownBy(() -> allowing(pattern)).hasMessageStartingWith("kvorum.session.allowed-classes has");
+        assertThatThrownBy(() -> allowing(pattern))
+                .hasMessageStartingWith("kvorum.session.allowed-classes contains an invalid pattern");
     }
 
     @Test
@@ -292,7 +293,7 @@ class AttributeSerializerTest {
         ByteBuffer.wrap(stored)
                 .putInt(outerLengthAt, stored.length * 5)
                 .putInt(stored.length - Integer.BYTES, stored.length * 5);
-        assertThatThrownBy(() -> serializer.deserialize(stored)).hasMessageContaining("it claims an array");
+        assertThatThrownBy(() -> serializer.deserialize(stored)).hasMessageContaining("declares an array");
     }
 
     @Test
