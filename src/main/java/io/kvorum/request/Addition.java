@@ -29,7 +29,7 @@ public record Addition(long amount, long min, long max) {
         if (min > max) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "\"min\" must not be greater than \"max\", found " + min + " and " + max);
+                    "\"min\" must not be greater than \"max\", got min=" + min + " and max=" + max);
         }
     }
 
@@ -58,8 +58,8 @@ public record Addition(long amount, long min, long max) {
         if (found.isEmpty()) {
             return new KvorumException(
                     FailureCode.NOT_A_NUMBER,
-                    "The value is not a 64-bit integer such as 42 or -7, so nothing was added; store a number, or delete the key to"
-                            + " count from 0");
+                    "The stored value is not a 64-bit integer such as 42 or -7, so nothing was added. Store an integer,"
+                            + " or delete the key to start counting from 0");
         }
         long number = found.getAsLong();
         Map<String, Object> facts =
@@ -72,7 +72,7 @@ public record Addition(long amount, long min, long max) {
                     facts);
         }
         long sum = number + amount;
-        String detail = "The number is " + number + ", and " + sum + " would be "
+        String detail = "The counter is " + number + ", and the result " + sum + " would be "
                 + (sum > max ? "above max=" + max : "below min=" + min) + ", so nothing was added";
         if (value != null && value.expiresMillis() != Expiry.NEVER_MILLIS) {
             String expires = ExpiryText.moment(value.expiresMillis());

@@ -182,7 +182,7 @@ public final class AnswerJson {
         }
         return new KvorumException(
                 FailureCode.PRECONDITION_FAILED,
-                (value == null ? "The key has no value" : "The key has a value with the ETag " + ETags.of(value))
+                (value == null ? "The key has no value" : "The key's current ETag is " + ETags.of(value))
                         + ", so the condition failed and nothing was written; read the key again before you retry",
                 facts);
     }

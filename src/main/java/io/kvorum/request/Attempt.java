@@ -36,16 +36,16 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         Window window = options.get(RequestFields.WINDOW);
         if (id == null) {
             if (done != null || first || window != null) {
-                throw invalid("\"done\", \"first\" and \"window\" require \"id\"; add it, or omit them");
+                throw invalid("\"done\", \"first\" and \"window\" require \"id\"; add \"id\", or remove these fields");
             }
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("\"done\" must be earlier than the time in \"id\", found " + done + " and " + id.birth());
+            throw invalid("\"done\" must be earlier than the timestamp in \"id\" (" + id.birth() + "), got " + done);
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
             throw invalid(
-                    "\"window\" must not begin before the time in \"id\", found " + window + " and " + id.birth());
+                    "\"window\" must not begin before the timestamp in \"id\" (" + id.birth() + "), got " + window);
         }
         return new Attempt(id, done, first, window);
     }
@@ -58,7 +58,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
-            throw invalid("\"" + name + "\" must be " + expected.replace("`", "") + ", found "
+            throw invalid("\"" + name + "\" must be " + expected.replace("`", "") + ", got "
                     + (text.length() > MOST_SHOWN ? text.length() + " characters" : "\"" + text + "\""));
         }
     }

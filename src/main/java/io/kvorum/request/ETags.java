@@ -117,9 +117,9 @@ public record ETags(List<String> tags) {
         String found = text.length() > MOST_SHOWN ? text.length() + " characters" : text;
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                "The condition " + name + " must be * or 1 to " + MOST_TAGS
-                        + " comma-separated ETags like \"node1@36de369d631f8723:7\", found "
-                        + (text.isBlank() ? "nothing" : found));
+                name + " must be \"*\" or a list of 1 to " + MOST_TAGS
+                        + " comma-separated ETags like \"node1@36de369d631f8723:7\", got "
+                        + (text.isBlank() ? "an empty value" : found));
     }
 
     /** As a header has it. */

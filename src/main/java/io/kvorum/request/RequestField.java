@@ -121,7 +121,8 @@ public final class RequestField<T> {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "\"" + name + "\" is only valid on a "
-                            + operations.iterator().next() + " of a single key, alone or in a batch; nothing was done");
+                            + operations.iterator().next() + " of a single key, sent alone or in a batch;"
+                            + " nothing was changed");
         }
     }
 
@@ -162,7 +163,7 @@ public final class RequestField<T> {
     private KvorumException wrongKind(Place place, String expected, String found) {
         String where = place == Place.QUERY ? "query parameter \"" + name + "\"" : "header " + header();
         return new KvorumException(
-                FailureCode.INVALID_REQUEST, "The " + where + " must be " + expected + ", found \"" + found + "\"");
+                FailureCode.INVALID_REQUEST, "The " + where + " must be " + expected + ", got \"" + found + "\"");
     }
 
     T read(String key, Object said) {

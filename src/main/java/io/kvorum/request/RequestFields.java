@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag does not match; a read with `wait` waits for that");
+            "writes only if the current ETag differs; with `wait`, a read blocks until it does");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -171,12 +171,12 @@ public final class RequestFields {
             Set.of(DELETE),
             Set.of(QUERY, BODY, FORWARD, OWN_OPERATIONS),
             Level.PROMISE_FLOOR,
-            "returns the deleted value, to one caller only");
+            "returns the deleted value to only one caller");
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
             ofAttempt(
-                    "milliseconds since 1970, a dash and a random name of up to 64 characters, like `1763846033123-x7k2m9q4w1zp`",
+                    "a Unix time in milliseconds, a dash and up to 64 random characters, like `1763846033123-x7k2m9q4w1zp`",
                     WriteId::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "the client has finished its writes to this key with ids up to this time");
+            "the client will not resend this key's writes with ids up to this time");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -197,7 +197,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "no other attempt with this id has been sent");
+            "marks the first attempt with this id");
 
     public static final RequestField<Window> WINDOW = new RequestField<>(
             "window",
@@ -205,7 +205,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "allowed timestamps for this attempt of a plain write");
+            "timestamp range allowed for this attempt of an unconditional write");
 
     public static final RequestField<QuorumLevel> W = new RequestField<>(
             "w",
@@ -219,7 +219,7 @@ public final class RequestFields {
             "r",
             new RequestType<>(
                     Kind.LEVEL,
-                    QUORUM.range() + "; for one key also `linearizable`",
+                    QUORUM.range() + "; single-key reads also accept `linearizable`",
                     (key, name, said) -> RequestRules.readQuorum(name, (String) said),
                     QUORUM.writer()),
             Set.of(GET, LIST),
@@ -233,7 +233,7 @@ public final class RequestFields {
             EnumSet.complementOf(EnumSet.of(Operation.WATCH)),
             Set.of(QUERY),
             Level.RELEASED,
-            "deadline, counted from the end of the body; default `quorum.timeoutMs`, or `quorum.maxTimeoutMs` per list page");
+            "timeout, starting once the body is received; default `quorum.timeoutMs`, or `quorum.maxTimeoutMs` per list page");
 
     public static final RequestField<Boolean> RETURN_BODY = new RequestField<>(
             "returnBody",
@@ -249,7 +249,7 @@ public final class RequestFields {
             Set.of(GET, PUT),
             Set.of(QUERY, HTTP_ONLY),
             Level.RELEASED,
-            "the body is the value, without a JSON wrapper");
+            "uses the bare value as the body, without JSON");
 
     public static final RequestField<String> PREFIX = new RequestField<>(
             "prefix", KEY_PART, Set.of(LIST, Operation.WATCH), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "the key prefix");
@@ -283,7 +283,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "maximum number of keys; default 100, or all in a stream");
+            "maximum number of keys; default 100, or unlimited when streaming");
 
     public static final RequestField<Boolean> VALUES = new RequestField<>(
             "values",
@@ -313,7 +313,7 @@ public final class RequestFields {
             "wait",
             new RequestType<>(
                     Kind.TIME,
-                    "a time like `30s`, or seconds; at most `60s`",
+                    "a duration like `30s`, or seconds; at most `60s`",
                     (key, name, said) -> RequestRules.longPollMillis(name, (String) said),
                     (key, millis) -> millis + "ms"),
             Set.of(GET),

@@ -84,7 +84,7 @@ public final class RequestRules {
             } else {
                 throw new KvorumException(
                         FailureCode.INVALID_KEY,
-                        "The key has an unpaired surrogate at character " + i + " and is not valid Unicode");
+                        "The key is not valid Unicode: it has an unpaired surrogate at character " + i);
             }
         }
         keyLength(bytes);
@@ -95,7 +95,7 @@ public final class RequestRules {
         if (bytes < 1 || bytes > keyBytes) {
             throw new KvorumException(
                     FailureCode.INVALID_KEY,
-                    "A key must be 1 to " + keyBytes + " bytes of UTF-8, found " + bytes,
+                    "A key must be between 1 and " + keyBytes + " bytes of UTF-8, got " + bytes,
                     Map.of("limit", keyBytes));
         }
     }
@@ -109,11 +109,11 @@ public final class RequestRules {
         boolean isPlain = fields.has("value");
         String type = fields.text("contentType");
         if (isPlain == fields.has("valueBase64")) {
-            throw invalid("Exactly one of \"value\" and \"valueBase64\" must be given, found "
+            throw invalid("Exactly one of \"value\" and \"valueBase64\" is required, got "
                     + (isPlain ? "both" : "neither"));
         }
         if (type != null && !isContentType(type)) {
-            throw invalid("\"contentType\" must look like type/subtype, found \"" + type + "\"");
+            throw invalid("\"contentType\" must look like type/subtype, got \"" + type + "\"");
         }
         try {
             Value value = isPlain
@@ -127,7 +127,7 @@ public final class RequestRules {
             throw invalid(
                     isPlain
                             ? "\"value\" has an unpaired surrogate, which UTF-8 cannot encode; send binary data as \"valueBase64\""
-                            : "\"valueBase64\" is not base64 (RFC 4648, section 4): " + e.getMessage());
+                            : "\"valueBase64\" is not valid base64 (RFC 4648, section 4): " + e.getMessage());
         }
     }
 
@@ -203,8 +203,8 @@ public final class RequestRules {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
                     "\"" + name
-                            + "\" cannot be linearizable, which applies only to reads; for a linearizable write, use If-Match or"
-                            + " If-None-Match");
+                            + "\" cannot be \"linearizable\": that level applies only to reads."
+                            + " For a linearizable write, use If-Match or If-None-Match");
         }
         try {
             return QuorumLevel.parse(text);
@@ -235,7 +235,7 @@ public final class RequestRules {
         if (QuorumLevel.LINEARIZABLE.equals(options.get(RequestFields.R))) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    "A list cannot be linearizable, only a single-key read can; set \"r\" to \"quorum\" or \"all\"");
+                    "Only single-key reads can be linearizable. To list keys, set \"r\" to \"quorum\" or \"all\"");
         }
         return options;
     }
@@ -254,7 +254,7 @@ public final class RequestRules {
         }
         if (bytes > LONGEST_KEY) {
             throw invalid(
-                    "\"" + name + "\" has " + bytes + " bytes of UTF-8, but the maximum key length is " + LONGEST_KEY);
+                    "\"" + name + "\" is " + bytes + " bytes of UTF-8, but the maximum key length is " + LONGEST_KEY);
         }
         return text;
     }
@@ -266,7 +266,8 @@ public final class RequestRules {
      */
     static String delimiter(String name, String text) {
         if (text.isEmpty()) {
-            throw invalid("\"" + name + "\" is empty; give a separator like \"/\", or leave it out to list all keys");
+            throw invalid(
+                    "\"" + name + "\" must not be empty; use a separator like \"/\", or omit it to list all keys");
         }
         return keyPart(name, text);
     }
@@ -278,7 +279,7 @@ public final class RequestRules {
      */
     static Long limit(String name, Long keys) {
         if (keys < 1) {
-            throw invalid("\"" + name + "\" must be 1 or more, found " + keys);
+            throw invalid("\"" + name + "\" must be at least 1, got " + keys);
         }
         return keys;
     }
@@ -291,10 +292,10 @@ public final class RequestRules {
     static Long longPollMillis(String name, String text) {
         long millis = DurationText.millis(text, TimeUnit.SECONDS)
                 .orElseThrow(() -> invalid("\"" + name
-                        + "\" must be a duration like 30s or 500ms, or a number of seconds, found \"" + text + "\""));
+                        + "\" must be a duration like 30s or 500ms, or a number of seconds, got \"" + text + "\""));
         if (millis > MAX_WAIT_MILLIS) {
             throw invalid("\"" + name + "\" must be at most " + TimeUnit.MILLISECONDS.toSeconds(MAX_WAIT_MILLIS)
-                    + "s, found \"" + text + "\"; to wait longer, repeat the read or watch the key");
+                    + "s, got \"" + text + "\"; to wait longer, repeat the read or watch the key");
         }
         return millis;
     }
@@ -306,8 +307,8 @@ public final class RequestRules {
      */
     static Long integer(String name, String text) {
         return WholeNumber.signed(text)
-                .orElseThrow(() -> invalid("\"" + name + "\" must be a whole number from " + Long.MIN_VALUE + " to "
-                        + Long.MAX_VALUE + ", found \"" + text + "\""));
+                .orElseThrow(() -> invalid("\"" + name + "\" must be an integer between " + Long.MIN_VALUE + " and "
+                        + Long.MAX_VALUE + ", got \"" + text + "\""));
     }
 
     /** The most keys of a page that is answered as a whole. */
@@ -327,7 +328,7 @@ public final class RequestRules {
             return timeoutMillis;
         }
         if (millis < 1 || millis > maxTimeoutMillis) {
-            throw invalid("\"timeoutMs\" must be 1 to " + maxTimeoutMillis + ", found " + millis);
+            throw invalid("\"timeoutMs\" must be between 1 and " + maxTimeoutMillis + ", got " + millis);
         }
         return millis;
     }

@@ -51,7 +51,7 @@ public record StorageSettings(
         Objects.requireNonNull(memory, "memory");
         if (fsyncIntervalMillis < 1 || segmentBytes < 1 || batchRecords < 1 || batchBytes < 1 || maxSiblings < 1) {
             throw new IllegalArgumentException(
-                    "fsyncIntervalMillis, segmentBytes, batchRecords, batchBytes and maxSiblings must be at least 1");
+                    "fsyncIntervalMillis, segmentBytes, batchRecords, batchBytes and maxSiblings must each be at least 1");
         }
         if (spaceBytes < 0 || maxSkewMillis < 0 || diskReserveBytes < 0) {
             throw new IllegalArgumentException("spaceBytes, maxSkewMillis and diskReserveBytes must not be negative");

@@ -72,7 +72,7 @@ public final class Attributes {
         }
         if (!isName(bytes, 0, bytes.length)) {
             throw new IllegalArgumentException("an attribute name must have 1 to " + LONGEST_NAME
-                    + " letters and digits and begin with a lowercase letter, found \"" + name + "\"");
+                    + " letters and digits and begin with a lowercase letter, got \"" + name + "\"");
         }
     }
 

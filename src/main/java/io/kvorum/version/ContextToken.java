@@ -83,7 +83,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
             HybridTimestamp timestamp = new HybridTimestamp(in.getLong());
             return new ContextToken(readClock(in), timestamp);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("The context token's content is not valid");
+            throw MalformedRecordException.content("The context token is malformed");
         }
     }
 

@@ -16,7 +16,8 @@ public record Dot(String actor, long counter) implements Comparable<Dot> {
         Objects.requireNonNull(actor, "actor");
         if (actor.isEmpty() || counter < 1) {
             throw new IllegalArgumentException(
-                    "A dot needs an actor and a counter of at least 1, found \"" + actor + "\", " + counter);
+                    "A dot (write id) needs a non-empty actor and a counter of at least 1, got actor \"" + actor
+                            + "\" and counter " + counter);
         }
     }
 

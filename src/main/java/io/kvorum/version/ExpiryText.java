@@ -41,7 +41,7 @@ public final class ExpiryText {
      * @throws KvorumException INVALID_REQUEST when the text is no such time, or one out of range
      */
     public static Expiry ttl(String name, String text) {
-        return ttl(name, text, TIMES + "or " + NONE);
+        return ttl(name, text, TIMES + "or \"" + NONE + "\"");
     }
 
     private static Expiry ttl(String name, String text, String expected) {
@@ -53,14 +53,14 @@ public final class ExpiryText {
             return Expiry.NEVER;
         }
         long millis = DurationText.millis(text, TimeUnit.SECONDS)
-                .orElseThrow(() -> invalid("\"" + name + "\" must be " + expected + ", found \"" + text + "\""));
+                .orElseThrow(() -> invalid("\"" + name + "\" must be " + expected + ", got \"" + text + "\""));
         if (millis == 0) {
-            throw invalid("\"" + name + "\" must be greater than 0, found \"" + text
-                    + "\"; a DELETE removes a value at once, and ttl=" + NONE + " removes the TTL");
+            throw invalid("\"" + name + "\" must be greater than 0, got \"" + text
+                    + "\". Use DELETE to remove the value now, or ttl=" + NONE + " to remove the TTL");
         }
         if (millis > LONGEST_MILLIS) {
             throw invalid("\"" + name + "\" must be at most " + TimeUnit.MILLISECONDS.toDays(LONGEST_MILLIS)
-                    + "d, found \"" + text + "\"; omit it for a value that never expires");
+                    + "d, got \"" + text + "\"; omit it for a value that never expires");
         }
         lastTtl = new Spelt(text, millis);
         return Expiry.after(millis);
@@ -68,7 +68,9 @@ public final class ExpiryText {
 
     /** As {@link #ttl(String, String)}, where {@code keep} may stand for {@link Expiry#KEEP}. */
     public static Expiry ttlOrKeep(String name, String text) {
-        return text.strip().equalsIgnoreCase(KEEP) ? Expiry.KEEP : ttl(name, text, TIMES + NONE + " or " + KEEP);
+        return text.strip().equalsIgnoreCase(KEEP)
+                ? Expiry.KEEP
+                : ttl(name, text, TIMES + "\"" + NONE + "\" or \"" + KEEP + "\"");
     }
 
     /** What {@link #ttlOrKeep} reads as this. */
@@ -99,8 +101,8 @@ public final class ExpiryText {
     }
 
     private static KvorumException notAMoment(String name, String text) {
-        return invalid("\"" + name + "\" must be a time from 1970 to 9999 like 2030-12-24T20:15:30.123Z, found \""
-                + text + "\"; for a duration, use \"ttl\"");
+        return invalid("\"" + name + "\" must be a timestamp like 2030-12-24T20:15:30.123Z, with a year between 1970"
+                + " and 9999, got \"" + text + "\"; for a duration, use \"ttl\"");
     }
 
     /** A moment in milliseconds since 1970, as answers show it. */

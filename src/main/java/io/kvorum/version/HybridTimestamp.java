@@ -24,7 +24,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
 
     public HybridTimestamp {
         if (packed < 0) {
-            throw new IllegalArgumentException("A timestamp must not be negative, found " + packed);
+            throw new IllegalArgumentException("A timestamp must not be negative, got " + packed);
         }
     }
 
@@ -92,7 +92,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("A timestamp must look like 1763846033123.00007, found \"" + text + "\"");
+        return new IllegalArgumentException("A timestamp must look like 1763846033123.00007, got \"" + text + "\"");
     }
 
     /** Wall-clock part, milliseconds since 1970-01-01T00:00Z. */

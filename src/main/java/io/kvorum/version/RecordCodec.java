@@ -65,7 +65,8 @@ public final class RecordCodec {
 
     private static Record decode(byte[] line, boolean checkSpelling) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The checksum does not match the " + line.length + " bytes");
+            throw MalformedRecordException.checksum(
+                    "The record's checksum does not match its " + line.length + " bytes");
         }
         Record plain = PlainLine.recordOrNull(line);
         if (plain != null) {
@@ -76,7 +77,7 @@ public final class RecordCodec {
             return record;
         }
         if (!Arrays.equals(encode(record.key(), record.versioned()), line)) {
-            throw MalformedRecordException.content("Not a record: it is not in canonical form");
+            throw MalformedRecordException.content("Not a record: the JSON is not in canonical form");
         }
         return record;
     }
@@ -129,7 +130,7 @@ public final class RecordCodec {
                     }
                     default ->
                         throw new IllegalArgumentException(
-                                "expected value, base64 or tombstone, found \"" + kind + "\"");
+                                "expected value, base64 or tombstone, got \"" + kind + "\"");
                 };
         String type = null;
         if (json.nextToken() == JsonToken.FIELD_NAME

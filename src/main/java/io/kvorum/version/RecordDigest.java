@@ -27,7 +27,7 @@ public record RecordDigest(long high, long low) {
     public static RecordDigest parse(String text) {
         if (text.length() != TEXT_LENGTH) {
             throw new IllegalArgumentException(
-                    "a digest must have 32 hexadecimal digits, found " + text.length() + " characters");
+                    "a digest must have 32 hexadecimal digits, got " + text.length() + " characters");
         }
         return new RecordDigest(
                 HexFormat.fromHexDigitsToLong(text, 0, DIGITS),

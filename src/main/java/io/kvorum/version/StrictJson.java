@@ -43,7 +43,7 @@ public final class StrictJson {
     /** Refuses a token other than the expected one; null stands for the end of the input. */
     public static void expect(JsonToken found, JsonToken expected) {
         if (found != expected) {
-            throw new IllegalArgumentException("expected " + expected + ", found " + found);
+            throw new IllegalArgumentException("expected " + expected + ", got " + found);
         }
     }
 
@@ -56,7 +56,7 @@ public final class StrictJson {
     private static void requireField(JsonParser json, String name) throws IOException {
         expect(json.currentToken(), JsonToken.FIELD_NAME);
         if (!json.currentName().equals(name)) {
-            throw new IllegalArgumentException("expected \"" + name + "\", found \"" + json.currentName() + "\"");
+            throw new IllegalArgumentException("expected \"" + name + "\", got \"" + json.currentName() + "\"");
         }
     }
 

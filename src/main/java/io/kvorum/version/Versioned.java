@@ -60,14 +60,14 @@ public final class Versioned {
         for (Sibling sibling : sorted) {
             if (!context.covers(sibling.dot())) {
                 throw new IllegalArgumentException(
-                        "The context " + context + " has not seen the sibling " + sibling.dot());
+                        "The context " + context + " does not include the sibling " + sibling.dot());
             }
         }
         if (sorted.size() > 1) {
             Set<Dot> dots = new HashSet<>();
             for (Sibling sibling : sorted) {
                 if (!dots.add(sibling.dot())) {
-                    throw new IllegalArgumentException("Two siblings share the dot " + sibling.dot());
+                    throw new IllegalArgumentException("Two siblings have the same dot (write id) " + sibling.dot());
                 }
             }
         }
@@ -258,8 +258,9 @@ public final class Versioned {
         if (covered != null && covered.covers(dot)) {
             throw new KvorumException(
                     FailureCode.INVALID_CONTEXT,
-                    "The context refers to writes by " + dot.actor() + " up to " + covered.get(dot.actor())
-                            + ", which were never made. Read the key again and use the context from that response");
+                    "The context refers to a write that was never made (actor " + dot.actor() + ", counter "
+                            + covered.get(dot.actor())
+                            + "). Read the key again and use the context from that response");
         }
         // Who deletes a key unread wants it gone: a tombstone beside the values would leave them all.
         boolean coversAll = policy == ConflictPolicy.LWW || value == null;

@@ -39,8 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "The write's window closed at " + to + ", and its timestamp would be " + time
-                            + ", so this attempt was not applied; send it again with a later window");
+                    "This attempt was not applied: its timestamp would be " + time + ", but its \"window\" closed at "
+                            + to + ". Retry the write with a later window");
         }
     }
 

@@ -202,16 +202,16 @@ class KvBusRoutesTest {
         assertError(ask("get", new JsonArray().add("key")), "invalid_request", "found a JsonArray");
         assertError(ask("get", new JsonObject()), "invalid_request", "\"key\" is missing");
         assertError(ask("get", new JsonObject().put("key", 7)), "invalid_request", "must be a string");
-        assertError(ask("get", new JsonObject().put("key", "")), "invalid_key", "1 to 1024 bytes");
+        assertError(ask("get", new JsonObject().put("key", "")), "invalid_key", "1 and 1024 bytes");
         assertError(ask("get", new JsonObject().put("key", "\ud800")), "invalid_key", "unpaired surrogate");
         assertError(ask("get", new JsonObject().put("key", "k").put("w", 1)), "invalid_request", "unknown field");
         assertError(ask("get", new JsonObject().put("key", "k").put("r", "few")), "invalid_quorum", "\"r\"");
         JsonObject late = new JsonObject().put("key", "k").put("timeoutMs", 0);
-        assertError(ask("get", late), "invalid_request", "\"timeoutMs\" must be 1 to 30000");
-        assertError(ask("put", new JsonObject().put("key", "k")), "invalid_request", "found neither");
+        assertError(ask("get", late), "invalid_request", "\"timeoutMs\" must be between 1 and 30000");
+        assertError(ask("put", new JsonObject().put("key", "k")), "invalid_request", "got neither");
         JsonObject both =
                 new JsonObject().put("key", "k").put("value", new byte[] {1}).put("valueBase64", "AQ==");
-        assertError(ask("put", both), "invalid_request", "found both");
+        assertError(ask("put", both), "invalid_request", "got both");
         JsonObject forged = new JsonObject().put("key", "k").put("context", "forged");
         assertError(ask("delete", forged), "invalid_context", "send back the \"context\"");
         JsonObject large = new JsonObject().put("key", "k").put("value", "x".repeat(1 << 20) + "x");
@@ -280,7 +280,7 @@ class KvBusRoutesTest {
                 .isInstanceOfSatisfying(ReplyException.class, failure -> {
                     assertThat(failure.failureType()).isEqualTo(ReplyFailure.RECIPIENT_FAILURE);
                     assertThat(failure.failureCode()).isEqualTo(400);
-                    assertThat(failure.getMessage()).startsWith("invalid_key: A key must be 1 to");
+                    assertThat(failure.getMessage()).startsWith("invalid_key: A key must be between 1 and");
                 });
     }
 

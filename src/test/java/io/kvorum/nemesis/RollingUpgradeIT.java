@@ -85,8 +85,8 @@ class RollingUpgradeIT {
                 NemesisNode any = oneOf(cluster.nodes(), random);
                 any.terminate();
                 assertThat(cluster.refusal(any, released))
-                        .containsPattern("identity.json has format " + HIGHEST + ", this version reads .*"
-                                + release.level() + ": .*version");
+                        .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
+                                + release.level() + "[:.] .*version");
             }
         }
     }

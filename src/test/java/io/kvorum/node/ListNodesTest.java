@@ -133,7 +133,7 @@ class ListNodesTest extends NodesTest {
                 .containsExactly(
                         "{\"key\":\"a/\"}", "{\"key\":\"a/b\"}", "{\"prefix\":\"a/b/\"}", "{\"prefix\":\"a/c/\"}");
         assertThat(list("node1", "prefix=a/").json().containsKey("prefixes")).isFalse();
-        assertThat(list("node1", "delimiter=").json().getString("detail")).contains("\"delimiter\" is empty");
+        assertThat(list("node1", "delimiter=").json().getString("detail")).contains("\"delimiter\" must not be empty");
 
         KvClient bus = KvClient.eventBus(nodes.vertx("node1"), "node1");
         assertThat(Futures.await(bus.list(ListOptions.of("a/").delimiter("/d/")))

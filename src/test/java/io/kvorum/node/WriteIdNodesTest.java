@@ -86,10 +86,10 @@ class WriteIdNodesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            DELETE | /kv/k?id=f81d4fae-7dec                   | 400 | milliseconds since 1970
-            DELETE | /kv/k?id=1763846033-seconds              | 400 | milliseconds since 1970
-            DELETE | /kv/k?id=17638460333N-macos              | 400 | milliseconds since 1970
-            DELETE | /kv/k?id=1763846033123-                  | 400 | a random name
+            DELETE | /kv/k?id=f81d4fae-7dec                   | 400 | Unix time in milliseconds
+            DELETE | /kv/k?id=1763846033-seconds              | 400 | Unix time in milliseconds
+            DELETE | /kv/k?id=17638460333N-macos              | 400 | Unix time in milliseconds
+            DELETE | /kv/k?id=1763846033123-                  | 400 | random characters
             DELETE | /kv/k?id=9763846033123-fast              | 400 | ahead of the cluster
             DELETE | /kv/k?id=1463846033123-slow              | 504 | clock right
             DELETE | /kv/k?id=1463846033123-slow&first=true   | 503 | with a new id
@@ -97,7 +97,7 @@ class WriteIdNodesTest {
             DELETE | /kv/k?id=5-c&done=5                      | 400 | must be earlier
             DELETE | /kv/k?id=5-c&window=4-9                  | 400 | must not begin before
             DELETE | /kv/k?id=5-c&window=9-9                  | 400 | a time range
-            DELETE | /kv/late?id=5-c&window=5-9               | 503 | window closed
+            DELETE | /kv/late?id=5-c&window=5-9               | 503 | "window" closed
             POST   | /kv?id=1763846033123-all                 | 400 | each item
             """)
     void an_unusable_id_is_explained(String method, String target, int status, String detail) {

@@ -43,7 +43,7 @@ class ETagsTest {
     @Test
     void a_bare_word_is_refused_where_it_would_let_every_write_through() {
         assertThat(ETags.ofIfMatch("true").tags()).containsExactly("true");
-        assertThatThrownBy(() -> ETags.ofIfNoneMatch("true")).hasMessageEndingWith("found true");
+        assertThatThrownBy(() -> ETags.ofIfNoneMatch("true")).hasMessageEndingWith("got true");
     }
 
     @Test

@@ -81,15 +81,15 @@ class ExpiryTextTest {
                 .isInstanceOf(KvorumException.class)
                 .hasMessageContaining("\"ttl\"")
                 .hasMessageContaining(expected)
-                .hasMessageContaining("found \"" + text + '"');
+                .hasMessageContaining("got \"" + text + '"');
     }
 
     @Test
     void a_mistyped_time_names_keep_only_where_it_is_allowed() {
         assertThatThrownBy(() -> ExpiryText.ttlOrKeep("ttl", "kep"))
-                .hasMessageEndingWith("a number of seconds, none or keep, found \"kep\"");
+                .hasMessageEndingWith("a number of seconds, \"none\" or \"keep\", got \"kep\"");
         assertThatThrownBy(() -> ExpiryText.ttl("ttl", "keep"))
-                .hasMessageEndingWith("a number of seconds, or none, found \"keep\"");
+                .hasMessageEndingWith("a number of seconds, or \"none\", got \"keep\"");
     }
 
     @Test
@@ -104,7 +104,7 @@ class ExpiryTextTest {
     void other_moments_are_refused_with_an_example(String text) {
         assertThatThrownBy(() -> ExpiryText.moment("expires", text))
                 .isInstanceOf(KvorumException.class)
-                .hasMessageContaining("\"expires\" must be a time from 1970")
-                .hasMessageContaining("found \"" + text + '"');
+                .hasMessageContaining("\"expires\" must be a timestamp like 2030")
+                .hasMessageContaining("got \"" + text + '"');
     }
 }

@@ -144,10 +144,10 @@ class VersionedTest {
         Sibling sibling = A1.siblings().get(0);
         assertThatThrownBy(() -> Versioned.of(VectorClock.empty(), List.of(sibling)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("has not seen");
+                .hasMessageContaining("does not include the sibling");
         assertThatThrownBy(() -> Versioned.of(A1.context(), List.of(sibling, sibling)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("share the dot");
+                .hasMessageContaining("the same dot");
     }
 
     @Test
@@ -182,6 +182,6 @@ class VersionedTest {
         assertThat(many.merge(withoutOne, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         assertThat(withoutOne.merge(many, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         siblings.add(siblings.get(0));
-        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("share the dot a0:1");
+        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("the same dot (write id) a0:1");
     }
 }

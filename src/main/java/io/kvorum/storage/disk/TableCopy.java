@@ -83,7 +83,7 @@ public final class TableCopy {
             });
         } catch (DamagedTableException e) {
             lostKeys = true;
-            damage.accept("keys of section " + section + " of the ring");
+            damage.accept("keys in section " + section + " of the hash ring");
         }
     }
 

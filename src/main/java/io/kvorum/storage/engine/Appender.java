@@ -99,7 +99,7 @@ final class Appender {
         if (contextOrNull != null) {
             floor = contextOrNull.timestamp();
             covered = contextOrNull.clock();
-            limits.requireNoSkew("The context token", floor, before, time);
+            limits.requireNoSkew("The context token's timestamp", floor, before, time);
             minter.renewIfForgotten(covered, listener::notice);
         }
         time.observe(window.from());
@@ -144,7 +144,7 @@ final class Appender {
         Versioned before = held == null ? Versioned.empty() : held.versioned();
         HybridTimestamp timestamp = incoming.versioned().latest();
         if (!received) {
-            limits.requireNoSkewOfMember("The record", timestamp, before, time);
+            limits.requireNoSkewOfMember("The record's timestamp", timestamp, before, time);
         }
         if (!received
                 && settings.policy() == ConflictPolicy.LWW
@@ -196,7 +196,7 @@ final class Appender {
         limits.requireKnownForm(record, level);
         // A round has to exceed the floor, even one from a time when all clocks were wrong.
         if (after.promised().millis() > floor + 1) {
-            limits.requireNoSkewOfMember("The round", after.promised(), before, time);
+            limits.requireNoSkewOfMember("The Paxos round's timestamp", after.promised(), before, time);
         }
         space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
         minter.renewIfForgotten(after.context(), listener::notice);

@@ -43,9 +43,9 @@ final class Minter {
         if (counterSeen > counter) {
             String before = actor;
             renew();
-            notices.accept("Other nodes have seen counter " + counterSeen + " of actor " + before
-                    + ", which this node has no record of (was its data directory restored from a copy?); continuing as actor "
-                    + actor);
+            notices.accept("Other nodes have seen a write from this node (actor " + before + ", counter " + counterSeen
+                    + ") that it has no record of. Its data directory may have been restored from a copy."
+                    + " To keep write ids unique, the node now writes as actor " + actor + ". No action is needed");
         }
     }
 

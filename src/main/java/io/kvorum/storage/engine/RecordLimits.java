@@ -46,8 +46,8 @@ final class RecordLimits {
             listener.skewRefused();
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    what + " is " + ahead + " ms ahead of this node's clock, the limit is " + settings.maxSkewMillis()
-                            + " ms: check the clocks",
+                    what + " is " + ahead + " ms ahead of this node's clock, but clock.maxSkewMs allows only "
+                            + settings.maxSkewMillis() + " ms. Synchronize the clocks (check NTP)",
                     Map.of("aheadMillis", ahead, "limitMillis", settings.maxSkewMillis()));
         }
     }
@@ -93,14 +93,15 @@ final class RecordLimits {
     static KvorumException reserved(Versioned held) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "The key is reserved by Paxos round " + held.promised() + ", so it can only be written through Paxos");
+                "The key is reserved for conditional writes (Paxos round " + held.promised()
+                        + "), so it can only be written through Paxos");
     }
 
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "The value is older than this node's Paxos promise floor, " + floorMillis
-                        + ", so it can only be written through Paxos");
+                "The value can only be written through Paxos, because its timestamp is older than this node's"
+                        + " cutoff for Paxos rounds (promise floor " + floorMillis + ")");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
@@ -111,8 +112,9 @@ final class RecordLimits {
                 && count > before.siblings().size()) {
             throw new KvorumException(
                     FailureCode.TOO_MANY_SIBLINGS,
-                    "Key \"" + key + "\" would hold " + count + " siblings, the limit is " + settings.maxSiblings()
-                            + ": read it and write with the context of that read",
+                    "Key \"" + key + "\" would hold " + count + " siblings (concurrent values), but the limit is "
+                            + settings.maxSiblings()
+                            + ". Read the key, merge the values, and write the result with the returned context",
                     Map.of("siblings", count, "limit", settings.maxSiblings()));
         }
     }
@@ -142,14 +144,14 @@ final class RecordLimits {
             return;
         }
         String remedy = taken < limit
-                ? ", less " + heldBack
-                        + " for removed records that a crash would restore: try again after the next snapshot"
-                : ": give the node more memory, delete keys, or restart it with storage.engine=disk; \"kvorum usage\" shows what takes"
-                        + " the space";
+                ? ". Another " + heldBack + " bytes are held back for removed records,"
+                        + " which crash recovery would reload. Try again after the next snapshot"
+                : ". Give the node more memory, delete keys, or restart the node with storage.engine=disk."
+                + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
                 FailureCode.MEMORY_FULL,
-                "Records use " + taken + " bytes of heap, including fragmentation, and the limit is " + limit + " bytes"
-                        + remedy,
+                "Storage memory is full: records use " + taken + " bytes of heap, including fragmentation,"
+                        + " and the limit is " + limit + " bytes" + remedy,
                 Map.of("takenBytes", taken, "limitBytes", limit));
     }
 
@@ -168,8 +170,8 @@ final class RecordLimits {
         if (waiting > 0 && waiting + more > limit) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Writes waiting for the disk are using " + waiting + " bytes of memory, and the limit is " + limit
-                            + ": the disk is hung or too slow",
+                    "The write queue is full because the disk is hung or too slow. Writes waiting for the disk use "
+                            + waiting + " of the " + limit + " bytes allowed, which leaves no room for this write",
                     Map.of("waitingBytes", waiting, "limitBytes", limit));
         }
         return more;
@@ -200,8 +202,8 @@ final class RecordLimits {
         if (record.line().length > WalFormat.MAX_LINE) {
             throw new KvorumException(
                     FailureCode.TOO_LARGE,
-                    "The record would be " + record.line().length + " bytes with all its siblings, the limit is "
-                            + WalFormat.MAX_LINE);
+                    "The record would be " + record.line().length + " bytes with all its siblings, but the limit is "
+                            + WalFormat.MAX_LINE + " bytes");
         }
     }
 }

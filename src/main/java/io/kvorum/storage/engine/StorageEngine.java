@@ -306,7 +306,7 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". The tombstones of " + tombstones()
+                    e.getMessage() + ". Tombstones for " + tombstones()
                             + " deleted keys cannot be purged while a member is down: start or remove "
                             + String.join(", ", downMembers),
                     e.facts());
@@ -626,7 +626,8 @@ public final class StorageEngine {
                 closeFiles();
             } else {
                 snapshots.take(result -> closeFiles(), cause -> {
-                    listener.notice("The snapshot at shutdown failed, so the write-ahead log is kept: " + cause);
+                    listener.notice("The snapshot at shutdown failed, so the next start will replay"
+                            + " the write-ahead log: " + cause);
                     closeFiles();
                 });
             }
@@ -675,7 +676,7 @@ public final class StorageEngine {
 
         @Override
         public void callbackFailed(RuntimeException cause) {
-            listener.notice("A callback of a durable write failed: " + cause);
+            listener.notice("Internal error in a write's completion callback: " + cause);
         }
     }
 }

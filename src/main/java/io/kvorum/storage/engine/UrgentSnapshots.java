@@ -40,8 +40,8 @@ final class UrgentSnapshots {
     private void failed(Throwable cause) {
         listener.snapshotFailed();
         listener.notice(
-                "The snapshot failed, so neither the write-ahead log nor the memory of removed records can be freed until one succeeds: "
-                        + cause.getMessage());
+                "The snapshot failed and will be retried. Until a snapshot succeeds, the node cannot trim the"
+                        + " write-ahead log or reuse the memory of removed records. Cause: " + cause.getMessage());
         scheduler.after(RETRY_MILLIS, this::take);
     }
 }

@@ -192,7 +192,9 @@ public final class Journal {
     private Subscriber subscriber(String node) {
         if (subscribers.size() == MOST_SUBSCRIBERS && !subscribers.containsKey(node)) {
             throw new KvorumException(
-                    FailureCode.OVERLOADED, MOST_SUBSCRIBERS + " other nodes are already watching keys on this node");
+                    FailureCode.OVERLOADED,
+                    "Watch limit reached: " + MOST_SUBSCRIBERS
+                            + " other nodes are already watching keys on this node");
         }
         Subscriber subscriber = subscribers.computeIfAbsent(node, Subscriber::new);
         subscriber.seenNanos = clock.nanoTime();

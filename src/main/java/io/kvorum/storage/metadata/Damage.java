@@ -25,19 +25,19 @@ public record Damage(String file, long offset, String reason, String proof) {
     public StorageException refusal() {
         return new StorageException(
                 Kind.CORRUPT,
-                file + " is damaged at byte " + offset + ": " + reason + ". An interrupted write cannot explain this: "
-                        + proof + ". " + WAYS_OUT);
+                file + " is corrupt at byte " + offset + ": " + reason
+                        + ". This is not just an interrupted write, because " + proof + ". " + WAYS_OUT);
     }
 
     /** What an operator is told of a damaged table, with the ways out. */
     public static String ofTable(long number, String reason) {
-        return Tables.name(number) + " is damaged: " + reason + ". " + WAYS_OUT;
+        return Tables.name(number) + " is corrupt: " + reason + ". " + WAYS_OUT;
     }
 
     public static final String WAYS_OUT =
-            "To recover: if the other replicas are healthy, move the data directory away and let the node"
-                    + " rebuild from them; or start once with --salvage, which sets the damaged file aside and keeps every readable record; or"
-                    + " restore the data directory from a backup";
+            "If the other replicas are healthy, move the data directory away and let the node rebuild from them."
+                    + " Otherwise, restore the data directory from a backup, or start once with --salvage,"
+                    + " which sets the corrupt file aside and keeps every readable record";
 
     @Override
     public String toString() {

@@ -81,11 +81,11 @@ public record Identity(String node, String cluster, String actor, int level, Str
         if (format < 1 || format > highest) {
             throw new StorageException(
                     Kind.UNKNOWN_FORMAT,
-                    file + " has format " + format + ", this version reads "
-                            + (highest == 1 ? "format 1" : "formats 1 to " + highest) + ": start "
+                    file + " has format " + format + ", but this version reads "
+                            + (highest == 1 ? "format 1" : "formats 1 to " + highest) + ". Run "
                             + (writerOrNull == null
-                                    ? "the version that wrote it"
-                                    : "version " + writerOrNull + ", which wrote it, or a newer one"));
+                                    ? "the version that wrote the file"
+                                    : "version " + writerOrNull + ", which wrote the file, or a newer version"));
         }
     }
 
@@ -96,14 +96,14 @@ public record Identity(String node, String cluster, String actor, int level, Str
             throw new StorageException(
                     Kind.WRONG_NODE,
                     file + " says that this directory belongs to node \"" + node + "\", not \"" + settings.nodeId()
-                            + "\": start the node with that id, or use another data directory");
+                            + "\". Start the node as \"" + node + "\", or use another data directory");
         }
         if (!cluster.equals(settings.clusterName())) {
             throw new StorageException(
                     Kind.WRONG_CLUSTER,
                     file + " says that this directory belongs to cluster \"" + cluster + "\", not \""
                             + settings.clusterName()
-                            + "\": set cluster.name accordingly or use another data directory");
+                            + "\". Set cluster.name to \"" + cluster + "\", or use another data directory");
         }
     }
 

@@ -37,8 +37,9 @@ public final class PromiseFloor {
             // A floor always lies in the past, and one that is too high only makes rounds take a later timestamp.
             long now = Math.max(0, clock.wallMillis());
             Durable.replace(disk, FILE, line(now));
-            notices.accept(FILE + " is damaged (" + e.getMessage()
-                    + "); as a precaution, the node will reject Paxos rounds that began before now");
+            notices.accept(FILE + " is corrupt (" + e.getMessage()
+                    + ") and has been rewritten. As a precaution, the node will reject Paxos rounds that began"
+                    + " before now. No action is needed");
             return now;
         }
     }

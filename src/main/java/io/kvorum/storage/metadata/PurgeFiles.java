@@ -62,7 +62,8 @@ public final class PurgeFiles {
                 return new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), 0);
             }
         } catch (MalformedRecordException e) {
-            notices.accept(FILE + " is damaged (" + e.getMessage() + "); the next tombstone purge will rewrite it");
+            notices.accept(FILE + " is corrupt (" + e.getMessage() + ")."
+                    + " The next tombstone purge will rewrite the file, so no action is needed");
         }
         return new PurgeHorizon(sinceMillis, 0, 0);
     }
@@ -100,8 +101,9 @@ public final class PurgeFiles {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
             notices.accept(
-                    "The old data files contain values that the other replicas seem to have deleted and purged. Moving them to "
-                            + asideFile + "; delete that file when you no longer need it");
+                    "This node's data files are out of date and contain values that the other replicas seem to have"
+                            + " deleted and purged. Moving these values to " + asideFile
+                            + "; delete that file when you no longer need it");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

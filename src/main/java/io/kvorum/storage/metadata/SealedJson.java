@@ -142,12 +142,12 @@ public final class SealedJson {
                 }
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("it is not JSON");
+            throw MalformedRecordException.content("the content is not valid JSON");
         }
         parsed.fields.remove(CHECKSUM);
         // A field twice, something before or after the object: the same fields would not be written like that.
         if (!Arrays.equals(parsed.seal(), line)) {
-            throw MalformedRecordException.content("it is not in canonical form");
+            throw MalformedRecordException.content("the JSON is not in canonical form");
         }
         return parsed;
     }

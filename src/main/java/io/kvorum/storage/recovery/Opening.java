@@ -51,8 +51,8 @@ public final class Opening {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
             listener.notice(
-                    "The records reached their memory limit after loading " + (progress.bytesRead() >> 20) + " of "
-                            + (progress.bytesTotal() >> 20) + " MiB of files. If startup runs out of memory, "
+                    "Storage memory reached its limit after loading " + (progress.bytesRead() >> 20) + " of "
+                            + (progress.bytesTotal() >> 20) + " MiB of data files. If startup runs out of memory, "
                             + MEMORY_REMEDY);
         }
     }
@@ -65,7 +65,7 @@ public final class Opening {
             throw new StorageException(
                     Kind.IO,
                     "The data directory could not be read or prepared (" + e.getMessage()
-                            + "): check the disk, its free space and the file permissions, then start again",
+                            + "). Check the disk, its free space and the file permissions, then restart the node",
                     e);
         } catch (OutOfMemoryError e) {
             abandon(e);

@@ -21,10 +21,10 @@ interface Reading {
             // Salvage cannot help: whoever skips sectors that give no answer has to ask the disk for each of them.
             throw new StorageException(
                     Kind.IO,
-                    "The disk cannot read all of " + file + " (" + e.getMessage()
-                            + "). To recover: if the other replicas are healthy, move the"
-                            + " data directory away and let the node rebuild from them; or copy the directory to a healthy disk with a"
-                            + " tool that skips unreadable sectors, such as ddrescue, and start once on the copy with --salvage",
+                    "A disk error occurred while reading " + file + " (" + e.getMessage()
+                            + "). If the other replicas are healthy, move the data directory away and let the node"
+                            + " rebuild from them. Otherwise, copy the directory to a healthy disk with a tool that"
+                            + " skips unreadable sectors, such as ddrescue, and start once on the copy with --salvage",
                     e);
         }
     }

@@ -273,8 +273,9 @@ public final class Recovery {
         try {
             marker = CleanMarker.read(disk);
         } catch (MalformedRecordException e) {
-            notices.add(CleanMarker.FILE + " is damaged (" + e.getMessage()
-                    + "); treating the last shutdown as unclean, and writing under a new actor id");
+            notices.add(CleanMarker.FILE + " is corrupt (" + e.getMessage()
+                    + "). The node treats the last shutdown as unclean and will number its writes under a new actor id."
+                    + " No action is needed");
         }
     }
 
@@ -388,9 +389,9 @@ public final class Recovery {
         logBytes += read.position();
         highestSeen = Math.max(highestSeen, read.level());
         if (nextSegment < segments.size()) {
-            read.prove("a later segment exists, and it is created only after the fsync of this one");
+            read.prove("a later segment exists, which is created only after this segment has been fsynced");
         } else if (read.segment() == firstSegment && firstSegment > 1 && !read.headerRead()) {
-            read.prove("the snapshot is installed only after the fsync of this segment's header");
+            read.prove("the snapshot is installed only after this segment's header has been fsynced");
         }
         checkFollows(read);
         Damage damage = read.damage();
@@ -413,7 +414,7 @@ public final class Recovery {
         Damage damage = new Damage(
                 before,
                 lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
-                "it ends with commit " + lastCommit,
+                "the file ends with commit " + lastCommit,
                 read.name() + " begins with commit " + read.firstCommit());
         skips.goPast(damage);
         skips.place(damage + ", and " + damage.proof());
@@ -427,11 +428,14 @@ public final class Recovery {
         }
         String proof = CleanMarker.FILE + " says that commit " + marker.lastCommit() + " was on disk at shutdown";
         Damage damage = lastScanned == null
-                ? new Damage(WalFormat.segmentName(firstSegment), 0, "it is missing", proof)
+                ? new Damage(WalFormat.segmentName(firstSegment), 0, "the file is missing", proof)
                 : lastScanned.damage() != null
                         ? lastScanned.damage().provenBy(proof)
                         : new Damage(
-                                lastScanned.name(), lastScanned.position(), "it ends with commit " + lastCommit, proof);
+                                lastScanned.name(),
+                                lastScanned.position(),
+                                "the file ends with commit " + lastCommit,
+                                proof);
         skips.goPast(damage);
         skips.place(damage + ", so the missing commits are " + (lastCommit + 1) + " to " + marker.lastCommit());
         if (lastScanned != null) {
@@ -472,10 +476,10 @@ public final class Recovery {
                 : repairTail(now.level(), clean);
         boolean rewritten = salvaged || commitEngine(writer);
         starting.dropOtherTables();
-        starting.setAside().forEach(name -> notices.add("The damaged table was set aside as " + name));
+        starting.setAside().forEach(name -> notices.add("The corrupt table was set aside as " + name));
         CleanMarker.consume(disk);
         if (skips.isSalvaging()) {
-            notices.add(salvaged ? skips.summary() + salvage.summary() : "Nothing had to be salvaged");
+            notices.add(salvaged ? skips.summary() + salvage.summary() : "Salvage found no corruption");
         }
         result = new Recovered(
                 store(),
@@ -508,7 +512,7 @@ public final class Recovery {
             new SnapshotContent(store).writeAtOnce(disk, settings, writer.level(), segment, writer.lastCommit());
             OldFiles.deleteSegmentsBefore(disk, segment, notices::add);
             if (store.size() > 0) {
-                notices.add("storage.engine has changed: the " + store.size() + " records are now kept "
+                notices.add("storage.engine has changed: all " + store.size() + " records are now kept "
                         + (store instanceof DiskStore ? "on disk" : "in memory"));
             }
             return true;

@@ -82,6 +82,6 @@ final class Salvage {
 
     /** Where the damaged files are now. */
     String summary() {
-        return setAside.isEmpty() ? "" : ". The damaged files were set aside as " + String.join(", ", setAside);
+        return setAside.isEmpty() ? "" : ". The corrupt files were set aside as " + String.join(", ", setAside);
     }
 }

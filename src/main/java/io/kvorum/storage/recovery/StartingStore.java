@@ -227,9 +227,9 @@ final class StartingStore {
                     StorageException.Kind.OUT_OF_MEMORY,
                     "The records do not fit in memory: the limit of "
                             + store.recordMemory().memoryLimit() + " bytes was reached after "
-                            + store.size() + " records, and " + copiedBytes + " of the " + bytesToCopy() + " bytes in "
+                            + store.size() + " records (" + copiedBytes + " of the " + bytesToCopy() + " bytes in "
                             + Tables.name(named)
-                            + ". Start the node with storage.engine=disk, or give it more memory. No data is lost");
+                            + "). Start the node with storage.engine=disk, or give it more memory. No data is lost");
         }
     }
 
@@ -241,7 +241,7 @@ final class StartingStore {
     }
 
     private StorageException tableIsFull() {
-        return noRoom("the " + usableBefore + " free bytes were used up after " + store.size() + " records of "
+        return noRoom("the " + usableBefore + " free bytes were used up after " + store.size() + " records totaling "
                 + store.bytes() + " bytes");
     }
 

@@ -75,8 +75,8 @@ public final class OldFiles {
 
     private static void tellOf(List<String> left, Consumer<String> notices) {
         if (!left.isEmpty()) {
-            notices.accept("Could not delete old write-ahead log segments; the next snapshot will retry: "
-                    + String.join(", ", left));
+            notices.accept("Could not delete old write-ahead log segments: " + String.join(", ", left)
+                    + ". The node will try again after the next snapshot");
         }
     }
 

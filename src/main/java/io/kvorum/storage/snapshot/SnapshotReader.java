@@ -61,7 +61,7 @@ public final class SnapshotReader implements AutoCloseable {
         while (lines.end() < stop) {
             if (!lines.next()) {
                 if (!ended) {
-                    wrongEnd("it is truncated");
+                    wrongEnd("the file is truncated");
                 }
                 return true;
             }
@@ -83,7 +83,7 @@ public final class SnapshotReader implements AutoCloseable {
             throw MalformedRecordException.content("a line is truncated or too long");
         }
         if (ended) {
-            throw MalformedRecordException.content("unexpected data follows its last line");
+            throw MalformedRecordException.content("unexpected data follows the snapshot's last line");
         }
         if (lines.offset() == 0) {
             header(lines.line());
@@ -122,8 +122,8 @@ public final class SnapshotReader implements AutoCloseable {
         SealedJson json = SealedJson.parse(line);
         long expected = json.number("records");
         if (!json.text("crc").equals(WalFormat.crc(crc)) || expected != records) {
-            wrongEnd("its last line expects " + expected + " records, and its checksum does not match the " + records
-                    + " that were read");
+            wrongEnd("the checksum or record count in the last line does not match the contents (expected " + expected
+                    + " records, read " + records + ")");
         }
         ended = true;
     }

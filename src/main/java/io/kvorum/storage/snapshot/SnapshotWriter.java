@@ -94,8 +94,8 @@ public final class SnapshotWriter {
         long usable = SegmentWriter.usableBytes(disk);
         if (usable < expectedBytes) {
             throw new DiskFullException(
-                    "A snapshot of about " + expectedBytes + " bytes does not fit in the available " + usable
-                            + " bytes",
+                    "Not enough disk space for a snapshot, which needs about " + expectedBytes + " bytes (" + usable
+                            + " available)",
                     null);
         }
         SnapshotWriter writer = new SnapshotWriter(disk, disk.open(TEMPORARY_FILE));

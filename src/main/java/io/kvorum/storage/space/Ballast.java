@@ -98,8 +98,8 @@ public final class Ballast {
     }
 
     private void failed(Throwable cause) {
-        notices.accept("The file " + FILE + " could not be written, and will be retried in a few minutes: "
-                + cause.getMessage());
+        notices.accept("The reserve file " + FILE + " could not be written (" + cause.getMessage()
+                + "). The node will try again in a few minutes");
         checkAfter(RETRY_MILLIS);
     }
 

@@ -57,10 +57,10 @@ public final class SpaceGuard {
             resampleLater();
             throw new KvorumException(
                     FailureCode.DISK_FULL,
-                    "The disk has " + usableBytes + " bytes free, and " + reserveBytes + " are kept in reserve"
-                            + (addsValue ? "" : ", half of them for deletes")
-                            + (pausing ? "; it was recently full, and writes will be retried within a few minutes" : "")
-                            + "; \"kvorum usage\" shows what takes the space",
+                    "Not enough disk space: " + usableBytes + " bytes are free, and the node keeps " + reserveBytes
+                            + " bytes in reserve" + (addsValue ? "" : " (deletes may use half of the reserve)")
+                            + (pausing ? ". The disk was recently full, so writes are paused for up to 5 minutes" : "")
+                            + ". Run \"kvorum usage\" to see what is using the space",
                     Map.of("usableBytes", usableBytes, "reserveBytes", reserveBytes));
         }
     }

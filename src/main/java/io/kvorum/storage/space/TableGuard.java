@@ -86,7 +86,7 @@ public final class TableGuard {
         store.requireRoom();
         if (store.table().isBehind()) {
             throw new KvorumException(
-                    FailureCode.OVERLOADED, "Compaction is falling behind: write more slowly, or use a faster disk");
+                    FailureCode.OVERLOADED, "Compaction is falling behind: reduce the write rate or use a faster disk");
         }
     }
 

@@ -28,7 +28,9 @@ final class DroppedSequences {
     /** Why the sequence came to nothing, null when it did not. */
     RuntimeException why(long sequence) {
         if (sequence <= forgottenUpTo) {
-            return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The write is too old for its outcome to be known");
+            return new KvorumException(
+                    FailureCode.OUTCOME_UNKNOWN,
+                    "The write's outcome is unknown: the node no longer tracks writes this old");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

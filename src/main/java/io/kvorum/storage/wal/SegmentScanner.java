@@ -90,14 +90,14 @@ public final class SegmentScanner implements AutoCloseable {
     private void emptyLine() {
         emptyFrom = emptyFrom < 0 ? lines.offset() : emptyFrom;
         if (!headerRead) {
-            corrupt("preallocated space follows, which is written only after the header's fsync");
+            corrupt("the file has preallocated space, which is added only after the header is fsynced");
         }
     }
 
     /** Lines follow each other, so a block of the disk is missing that was written over the empty ones. */
     private void afterEmptyLines() {
         if (emptyFrom >= 0 && damage == null) {
-            damaged(emptyFrom, "nothing was written before byte " + lines.offset());
+            damaged(emptyFrom, "there is an unwritten gap up to byte " + lines.offset());
             skips.place(damage.toString());
         }
         emptyFrom = -1;
@@ -125,7 +125,7 @@ public final class SegmentScanner implements AutoCloseable {
     private void header(WalFormat.Header header) throws MalformedRecordException {
         Identity.checkOwner(name, header.format(), header.node(), header.cluster(), settings);
         if (header.segment() != segment) {
-            throw MalformedRecordException.content("its header belongs to segment " + header.segment());
+            throw MalformedRecordException.content("the file's header belongs to segment " + header.segment());
         }
         headerRead = true;
         level = (int) header.format();
@@ -149,9 +149,9 @@ public final class SegmentScanner implements AutoCloseable {
             batchCrc.update(lines.bytes(), lines.from(), lines.length());
             batchCrc.update('\n');
         } else if (!headerRead) {
-            corrupt("batches follow, and they are written only after the header's fsync");
+            corrupt("the file contains batches, which are written only after the header is fsynced");
         } else if (damagedCommitSeen) {
-            corrupt("a record at byte " + lines.offset() + " was written after the fsync of the damaged batch");
+            corrupt("a record at byte " + lines.offset() + " was written after the corrupt batch was fsynced");
         }
         if (damage == null || skips.isSalvaging()) {
             sink.accept(record);
@@ -182,7 +182,7 @@ public final class SegmentScanner implements AutoCloseable {
                 batchStart,
                 commit.number() == expected
                         ? "batch " + expected + " does not match its commit line"
-                        : "commit " + commit.number() + " was found where commit " + expected + " was expected");
+                        : "expected commit " + expected + ", got commit " + commit.number());
         skips.place(damage.toString());
         commitAfterDamage(commit);
     }
@@ -190,12 +190,12 @@ public final class SegmentScanner implements AutoCloseable {
     private void commitAfterDamage(WalFormat.Commit commit) {
         String at = " at byte " + lines.offset();
         if (!headerRead) {
-            corrupt("batches follow, and they are written only after the header's fsync");
+            corrupt("the file contains batches, which are written only after the header is fsynced");
         } else if (commit.number() < damagedCommit) {
             corrupt("commit " + commit.number() + at + " is out of order");
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
-            corrupt("commit " + commit.number() + at + " was written after the fsync of the damaged batch "
-                    + damagedCommit);
+            corrupt("commit " + commit.number() + at + " was written after the corrupt batch " + damagedCommit
+                    + " was fsynced");
         } else if (commit.number() == damagedCommit && commit.strict()) {
             damagedCommitSeen = true;
         }
@@ -217,9 +217,9 @@ public final class SegmentScanner implements AutoCloseable {
 
     private void endOfFile() {
         if (lines.end() == 0) {
-            endsTooSoon("it is empty");
+            endsTooSoon("the file is empty");
         } else if (damage == null && batchRecords > 0) {
-            endsTooSoon("its last batch has no commit line");
+            endsTooSoon("the last batch has no commit line");
         }
     }
 

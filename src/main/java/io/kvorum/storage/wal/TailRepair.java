@@ -51,8 +51,8 @@ public final class TailRepair {
      */
     public SegmentWriter repair(SegmentScanner last, long lastCommit, boolean proven) throws IOException {
         if (!last.headerRead()) {
-            notices.add("Removed " + last.name() + ": the node went down while creating it (" + last.damage()
-                    + "). No write in it was acknowledged, unless the disk damaged it later");
+            notices.add("Removed " + last.name() + " because the node went down while creating it (" + last.damage()
+                    + "). No acknowledged writes were lost, unless the disk corrupted the file afterwards");
             disk.delete(last.name());
             Durable.syncDirectory(disk);
             return create(last.segment(), lastCommit);
@@ -95,15 +95,15 @@ public final class TailRepair {
         }
         WalFormat.Commit closing = last.closingCommit();
         notices.add(
-                "Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + ", "
-                        + (file.size() - last.goodEnd()) + " bytes, after "
+                "Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + ", removing "
+                        + (file.size() - last.goodEnd()) + " bytes after "
                         + (closing == null
                                 ? "commit " + last.lastCommit()
                                 : closing.records() + " records of the incomplete batch")
                         + " (" + last.damage() + "). "
                         + (settings.fsync() == FsyncPolicy.ALWAYS
-                                ? "No write in it was acknowledged, unless the disk damaged it later"
-                                : "Writes in it may have been acknowledged: the fsync policy allows the most recent writes to be lost"));
+                                ? "No acknowledged writes were lost, unless the disk corrupted the file afterwards"
+                                : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
         file.truncate(last.goodEnd());
         // Before anything is written behind the cut: a crash must not bring the cut part back behind new bytes.
         Durable.sync(file, last.name());

@@ -47,7 +47,7 @@ class ConditionalCommandsTest extends CliTest {
         assertThat(run(env, "add", "n", "-1", "--min", "-2")
                         .failed(4, "precondition_failed")
                         .err())
-                .contains("The number is -2", "expires at");
+                .contains("The counter is -2", "expires at");
         run(env, "add", "n", "1.5").failed(2, "usage");
         assertThat(run(env, "put", "n", "text", "--ttl", "keep").succeeded().out())
                 .contains("until");

@@ -116,7 +116,7 @@ class KeyExpiryTest {
                 "'' | {'value':'a','tll':null} | unknown field",
                 "'' | {'value':null,'valueBase64':'YQ=='} | found both",
                 "'' | {'value':'a','expires':1924373730} | must be a string",
-                "'' | {'value':'a','expires':'soon'} | must be a time from 1970",
+                "'' | {'value':'a','expires':'soon'} | must be a timestamp like 2030",
             })
     void a_bad_end_is_refused_with_what_is_expected(String query, String body, String expected) {
         RawHttp.Answer answer = api.sendBody("PUT", "/kv/k" + query, body.replace('\'', '"'));

@@ -88,11 +88,11 @@ class ListRoutesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "limit=0 | \"limit\" must be 1 or more, found 0",
-                "limit=many | must be a whole number, found \"many\"",
-                "values=yes | must be true or false, found \"yes\"",
+                "limit=0 | \"limit\" must be at least 1, got 0",
+                "limit=many | must be a whole number, got \"many\"",
+                "values=yes | must be true or false, got \"yes\"",
                 "limt=5 | \"limt\" is not known here; valid parameters: r, timeoutMs, watch, prefix,",
-                "timeoutMs=0 | \"timeoutMs\" must be 1 to",
+                "timeoutMs=0 | \"timeoutMs\" must be between 1 and",
                 "after=a&after=b | given more than once",
             })
     void a_bad_parameter_is_refused_with_what_was_expected(String query, String detail) {

@@ -71,9 +71,9 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             saw("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
             saw("unfinished segment removed");
-        } else if (message.contains("continuing as actor")) {
+        } else if (message.contains("now writes as actor")) {
             saw("actor renewed, others remembered more");
-        } else if (message.startsWith("The old data files contain")) {
+        } else if (message.startsWith("This node's data files are out of date")) {
             saw("values set aside");
         } else if (message.startsWith("The disk is full")) {
             saw("disk full met by a batch");

@@ -88,7 +88,7 @@ class DiskTroubleTest {
         }
 
         assertThat(code(refusal)).isEqualTo(FailureCode.DISK_FULL);
-        assertThat(refusal).hasMessageContaining("8000 are kept in reserve, half of them for deletes");
+        assertThat(refusal).hasMessageContaining("8000 bytes in reserve (deletes may use half of the reserve)");
         assertThat(disk.usableBytes()).isBetween(3_000L, 4_000L);
     }
 
@@ -286,7 +286,7 @@ class DiskTroubleTest {
                         StorageRig.start(disk, settings, rig.journal).refused();
                 assertThat(refusal.kind()).isEqualTo(StorageException.Kind.IO);
                 assertThat(refusal)
-                        .hasMessageContaining("all of " + file + " (Input/output error)")
+                        .hasMessageContaining("while reading " + file + " (Input/output error)")
                         .hasMessageContaining("move the data directory away")
                         .hasMessageContaining("ddrescue")
                         .hasMessageContaining("--salvage");

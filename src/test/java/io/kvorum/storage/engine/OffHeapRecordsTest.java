@@ -119,7 +119,7 @@ class OffHeapRecordsTest {
         Record ofAnotherActor =
                 Versions.after(rig.held("small"), "node2@0123456789abcdef", rig.clock.wallMillis() + 1, "w");
 
-        assertThatThrownBy(() -> rig.merge(ofAnotherActor)).hasMessageContaining("give the node more memory");
+        assertThatThrownBy(() -> rig.merge(ofAnotherActor)).hasMessageContaining("Give the node more memory");
         assertThat(rig.put("small", "w")).isNull();
         assertThat(rig.put("small", null)).isNull();
     }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInfo;
  * <ul>
  *   <li>Damage in the last batch. A crash while it was written leaves the same bytes, so the batch may have been
  *       acknowledged or not; the records before the damage stay, and the log says where it was cut and that this was never
- *       acknowledged "unless the disk damaged it later".
+ *       acknowledged "unless the disk corrupted the file".
  *   <li>A segment that ends anywhere, for then the batch that it ends in is the last. What is whole before the end stays. A
  *       segment that ends exactly behind a batch, or behind its header, is that of a log that was never longer: there is
  *       nothing to tell by, and nothing is told.
@@ -107,7 +107,7 @@ class DamageMatrixTest {
         StorageException refusal = start(damaged, disk, false).refused();
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
         assertThat(refusal.getMessage())
-                .startsWith(damaged.file() + " is damaged at byte ")
+                .startsWith(damaged.file() + " is corrupt at byte ")
                 .contains("--salvage");
         assertThat(Directory.same(disk.files(), damaged.disk().files()))
                 .as("the directory is left as it is")
@@ -168,7 +168,7 @@ class DamageMatrixTest {
                     assertStarts(damaged, line -> !line.file().equals(file) || line.end() < damaged.at(), told);
             assertThat(rig.engine.actor()).isNotEqualTo(damaged.directory().actor());
             if (told) {
-                assertThat(rig.notices.get(0)).contains(file).contains("unless the disk damaged it later");
+                assertThat(rig.notices.get(0)).contains(file).contains("unless the disk corrupted the file");
                 coverage.count("came to: " + rig.notices.get(0).replaceAll(" wal-.*", ""));
             } else {
                 coverage.count("came to: cut at the end of a batch, as if there never had been more");
@@ -217,7 +217,7 @@ class DamageMatrixTest {
             boolean inStore = damaged.directory().isLog(damaged.file()) || isProven(damaged);
             if (inStore && (isProven(damaged) || !damaged.endsWhereItMay())) {
                 assertThat(rig.notices).singleElement().asString().contains("Salvage skipped ");
-                assertThat(rig.notices.get(0)).contains(damaged.file()).doesNotContain(" 0 damaged parts");
+                assertThat(rig.notices.get(0)).contains(damaged.file()).doesNotContain(" 0 corrupt parts");
                 assertKept(rig.disk, damaged);
                 coverage.count("came to: damage that salvage names");
             }

@@ -129,7 +129,7 @@ class RaisedDirectoryTest {
                 } else {
                     assertThat(older.refused().kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
                     assertThat(older.refused())
-                            .hasMessageContaining("has format 2, this version reads format 1: start");
+                            .hasMessageContaining("has format 2, but this version reads format 1. Run");
                     coverage.count("refused");
                 }
             }

@@ -209,8 +209,8 @@ class RestartTest {
                 StorageRig.start(disk, StorageRig.settings(), new Journal()).refused();
         assertThat(refusal.kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
         assertThat(refusal)
-                .hasMessage("identity.json has format " + (highest + 1) + ", this version reads formats 1 to " + highest
-                        + ": start version 9.0.0, which wrote it, or a newer one");
+                .hasMessage("identity.json has format " + (highest + 1) + ", but this version reads formats 1 to "
+                        + highest + ". Run version 9.0.0, which wrote the file, or a newer version");
     }
 
     @Test

@@ -132,7 +132,7 @@ class SalvageTest {
         FaultyDisk sound = FaultyDisk.holding(files());
         StorageRig salvaged = salvage(sound);
         salvaged.journal.checkAgainst(salvaged.engine);
-        assertThat(salvaged.notices).containsExactly("Nothing had to be salvaged");
+        assertThat(salvaged.notices).containsExactly("Salvage found no corruption");
         assertThat(sound.files().keySet()).noneMatch(name -> name.contains("damaged"));
     }
 
@@ -193,7 +193,7 @@ class SalvageTest {
                     .contains("skipped ")
                     .contains(first);
             assertThat(salvaged.notices.get(0))
-                    .doesNotContain(" 0 damaged parts")
+                    .doesNotContain(" 0 corrupt parts")
                     .contains("set aside as " + first + ".damaged-");
         }
     }

@@ -257,12 +257,12 @@ class TornTailTest {
             StorageException refusal = rig.restartWith(files, WAL, wal).refused();
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal)
-                    .hasMessageContaining(WAL + " is damaged at byte 0")
+                    .hasMessageContaining(WAL + " is corrupt at byte 0")
                     .hasMessageContaining("space");
 
             StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
                     .opened();
-            assertThat(salvaged.notices).singleElement().asString().contains("Salvage skipped 1 damaged part: " + WAL);
+            assertThat(salvaged.notices).singleElement().asString().contains("Salvage skipped 1 corrupt part: " + WAL);
             assertSound(rig.restart(salvaged.disk.afterKill()).opened());
         }
     }
@@ -277,7 +277,7 @@ class TornTailTest {
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
         assertThat(refusal)
                 .hasMessageContaining("at byte " + second)
-                .hasMessageContaining("nothing was written before");
+                .hasMessageContaining("an unwritten gap up to");
     }
 
     @Test
@@ -334,7 +334,7 @@ class TornTailTest {
                     .singleElement()
                     .asString()
                     .contains("Removed " + next)
-                    .contains("unless the disk damaged it later");
+                    .contains("unless the disk corrupted the file");
         }
     }
 
