@@ -107,7 +107,7 @@ public final class JsonObjects {
         } catch (EncodeException e) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    shape.what() + " contains a value that is not JSON: " + e.getMessage());
+                    shape.what() + " contains a value that cannot be encoded as JSON: " + e.getMessage());
         }
     }
 }

@@ -213,7 +213,7 @@ public final class VertxBus implements Bus {
         for (Delivery delivery : late) {
             delivery.failed(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "No response to " + delivery.question.getClass().getSimpleName() + " in time"));
+                    "Internal request " + delivery.question.getClass().getSimpleName() + " timed out"));
         }
     }
 

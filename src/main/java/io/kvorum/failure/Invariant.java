@@ -32,6 +32,6 @@ public final class Invariant {
     }
 
     private static IllegalStateException broken(String expected, Object found) {
-        return new IllegalStateException("Invariant broken: expected " + expected + ", found " + found);
+        return new IllegalStateException("Invariant violated: expected " + expected + ", got " + found);
     }
 }

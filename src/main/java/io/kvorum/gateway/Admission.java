@@ -48,8 +48,8 @@ public final class Admission {
         if (!tryAdmit()) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The node has " + mostRequests
-                            + " requests in progress, which is its limit (limits.inFlightRequests)",
+                    "Too many requests in progress (the limit is " + mostRequests
+                            + "). Reduce concurrency, or increase limits.inFlightRequests",
                     Map.of("limit", mostRequests));
         }
     }

@@ -268,7 +268,7 @@ public final class Batch {
     }
 
     private byte[] problem(Place place, Throwable failure) {
-        KvorumException known = InternalErrors.known("An item of the batch " + requestId, failure);
+        KvorumException known = InternalErrors.known("An item in batch " + requestId, failure);
         Map<String, Object> facts = new LinkedHashMap<>();
         if (place.line > 0) {
             facts.put("line", place.line);

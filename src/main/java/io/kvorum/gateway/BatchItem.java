@@ -108,14 +108,14 @@ public final class BatchItem {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "The item's \"" + OP + "\" must be one of " + String.join(", ", new TreeSet<>(OPERATIONS.keySet()))
-                            + ", found \"" + name + "\"");
+                            + ", got \"" + name + "\"");
         }
         SHAPES.get(operation).requireKnown(said);
         KeyRequest request = requests.read(operation, said, others.apply(operation));
         if (request.options().get(RequestFields.WAIT) != null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "A batch item cannot have \"wait\", because it would delay all later results; send the read separately, or watch"
+                    "\"wait\" is not allowed in a batch, because it would delay all later results. Send the read separately, or watch"
                             + " the keys");
         }
         return request;

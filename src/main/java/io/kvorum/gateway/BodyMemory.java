@@ -38,8 +38,8 @@ public final class BodyMemory {
             taken.addAndGet(-bytes);
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Request bodies are using " + before + " bytes of memory, and the limit is " + most
-                            + "; a larger heap raises it",
+                    "This request would exceed the memory limit for in-flight request and response bodies (" + before
+                            + " of " + most + " bytes in use). Retry later, or increase the node's heap size",
                     Map.of("limit", most));
         }
     }

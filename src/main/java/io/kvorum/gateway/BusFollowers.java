@@ -59,8 +59,8 @@ final class BusFollowers {
         // Not a refusal: the reader has to do what it does after any other stream that ends.
         KvorumException unknown = new KvorumException(
                 FailureCode.UNAVAILABLE,
-                "Unknown follower: its watch has ended, it was not polled for " + ABANDONED_MILLIS / 1_000
-                        + " seconds, or the node has restarted; watch again with \"since\"");
+                "Unknown follower: the watch has ended, it was not polled for " + ABANDONED_MILLIS / 1_000
+                        + " seconds, or the node has restarted. Start a new watch with \"since\" to resume");
         return Future.succeededFuture(reply(new WatchEvents(List.of(new WatchEvent.Stale(unknown)), true)));
     }
 
@@ -112,7 +112,7 @@ final class BusFollowers {
             if (watch.isPulling()) {
                 throw new KvorumException(
                         FailureCode.INVALID_REQUEST,
-                        "The follower's previous request is still pending; send one request at a time");
+                        "The previous poll of this watch is still pending; send one request at a time");
             }
             abandoned.cancel();
             return watch.next().onSuccess(events -> {

@@ -16,7 +16,7 @@ public final class FollowerLimit {
 
     /** @param most {@code limits.followers} */
     public FollowerLimit(int most) {
-        this(most, "raise limits.followers", null);
+        this(most, "increase limits.followers", null);
     }
 
     private FollowerLimit(int most, String advice, FollowerLimit whole) {
@@ -47,8 +47,7 @@ public final class FollowerLimit {
             release();
             throw new KvorumException(
                     FailureCode.TOO_MANY_FOLLOWERS,
-                    "The node has " + most + " watches and waiting reads, which is its limit; use another node, or "
-                            + advice,
+                    "Too many watches and long polls (the limit is " + most + "). Use another node, or " + advice,
                     Map.of("limit", most));
         }
     }

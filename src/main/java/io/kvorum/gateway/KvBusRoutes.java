@@ -140,7 +140,7 @@ public final class KvBusRoutes {
                 if (done.succeeded()) {
                     message.reply(done.result());
                 } else {
-                    refuse(message, write, InternalErrors.known("A request over the event bus", done.cause()));
+                    refuse(message, write, InternalErrors.known("An event bus request", done.cause()));
                 }
             } finally {
                 // Whatever became of the reply: one that never ended would keep the node from stopping.
@@ -155,7 +155,7 @@ public final class KvBusRoutes {
         }
         throw new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                WHAT + " must be a JsonObject like " + shape.example() + ", found "
+                WHAT + " must be a JsonObject like " + shape.example() + ", got "
                         + (body == null ? "nothing" : "a " + body.getClass().getSimpleName()));
     }
 

@@ -55,7 +55,7 @@ final class Turnstile {
         waiting.remove(late);
         late.turn()
                 .fail(new KvorumException(
-                        FailureCode.DEADLINE_EXPIRED, "The deadline passed while other large writes were in progress"));
+                        FailureCode.DEADLINE_EXPIRED, "The request timed out waiting behind other large writes"));
         letIn();
     }
 

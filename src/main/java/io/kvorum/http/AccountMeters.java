@@ -39,7 +39,7 @@ final class AccountMeters {
 
     private Counter register(String account) {
         return Counter.builder("kvorum.account.requests")
-                .description("Requests for keys, by the account that sent them")
+                .description("Key-value requests, by account")
                 .tag("account", account)
                 .register(registry);
     }

@@ -209,6 +209,6 @@ final class ApiRouter implements Handler<HttpServerRequest> {
                 context.request(),
                 new KvorumException(
                         FailureCode.NO_SUCH_ROUTE,
-                        "There is nothing at this path; the API is at /kv/:key, /cluster/, /health and /metrics"));
+                        "No such API endpoint. The API is served at /kv/:key, /cluster/, /health and /metrics"));
     }
 }

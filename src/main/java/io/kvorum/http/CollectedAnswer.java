@@ -67,9 +67,9 @@ final class CollectedAnswer {
         if (bytes > MAX_BYTES) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The list is larger than " + MAX_BYTES
-                            + " bytes, and HTTP/1.0 over TLS could truncate it unnoticed. Use HTTP/1.1 (in nginx: proxy_http_version"
-                            + " 1.1), or paginate with limit and after");
+                    "The key list exceeds " + MAX_BYTES
+                            + " bytes and could be silently truncated over HTTP/1.0 with TLS. Use HTTP/1.1 (in nginx: proxy_http_version"
+                            + " 1.1), or paginate with \"limit\" and \"after\"");
         }
         memory.accept(more);
     }

@@ -77,7 +77,7 @@ final class ConsoleRoutes {
         }
         ConsoleFile file = files.find(exchange.rawPath().substring(FOLDER.length()))
                 .orElseThrow(() -> new KvorumException(
-                        FailureCode.NO_SUCH_ROUTE, "The console has no such file; its page is at " + FOLDER));
+                        FailureCode.NO_SUCH_ROUTE, "No such file. The console is at " + FOLDER));
         HEADERS.forEach(exchange::putHeader);
         return Future.succeededFuture(Answer.of(200, file.contentType(), file.content()));
     }

@@ -67,15 +67,15 @@ final class RequestHead {
         boolean ends =
                 !codings.isEmpty() && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(codings.get(codings.size() - 1));
         if (!ends) {
-            throw malformed("Transfer-Encoding: " + String.join(", ", codings)
-                    + " does not end with chunked, so the length of the body is unknown (RFC 9112, section 6.3); send the body"
+            throw malformed("Transfer-Encoding \"" + String.join(", ", codings)
+                    + "\" does not end with \"chunked\", so the body length is unknown (RFC 9112, section 6.3). Send the body"
                     + " unencoded, with Content-Length");
         }
         if (codings.size() > 1) {
             throw new KvorumException(
                     FailureCode.NOT_IMPLEMENTED,
-                    "Transfer-Encoding: " + String.join(", ", codings)
-                            + " is not supported; send the body unencoded, with Content-Length or Transfer-Encoding: chunked");
+                    "Transfer-Encoding \"" + String.join(", ", codings)
+                            + "\" is not supported. Send the body unencoded, with Content-Length or Transfer-Encoding: chunked");
         }
     }
 

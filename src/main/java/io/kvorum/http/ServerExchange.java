@@ -269,7 +269,7 @@ final class ServerExchange implements Exchange {
                         remainingMillis(deadlineNanos),
                         () -> reader.giveUp(
                                 FailureCode.DEADLINE_EXPIRED,
-                                "The request's deadline passed while its body was being received"));
+                                "The request timed out while its body was being received"));
         body.onComplete(ended -> alarm.cancel());
         return PeerCalls.isForward(pattern())
                 ? body.compose(complete -> pollForHangUp(owner.nanoTime()).map(complete))
@@ -299,7 +299,7 @@ final class ServerExchange implements Exchange {
                 return "The client closed the connection";
             }
             return pauses.hasDelayed(since, timeoutMillis)
-                    ? "The node was paused while the request may have been waiting"
+                    ? "The node's process was paused, so the request may already have timed out"
                     : null;
         };
     }
@@ -488,7 +488,7 @@ final class ServerExchange implements Exchange {
             owner.memory().giveBack(large);
             // Half an answer cannot be taken back; the client must see that it is none.
             LOG.error(
-                    "The response to request {} ({} {}{}) could not be written",
+                    "Failed to write the response to request {} ({} {}{})",
                     requestId,
                     method(),
                     pattern(),

@@ -163,7 +163,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
                 throw wrongType(name, kind, found(json.currentToken()) + JsonSource.where(json));
             }
             if (values.containsKey(name)) {
-                throw invalid(what + " has the field \"" + name + "\" twice" + JsonSource.where(json));
+                throw invalid(what + " has a duplicate field \"" + name + "\"" + JsonSource.where(json));
             }
             values.put(name, value);
         }
@@ -283,7 +283,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
     }
 
     private KvorumException wrongType(String name, Kind kind, String found) {
-        return invalid(what + "'s field \"" + name + "\" must be " + kind.expected + ", found " + found);
+        return invalid(what + "'s field \"" + name + "\" must be " + kind.expected + ", got " + found);
     }
 
     private static String found(JsonToken token) {

@@ -27,6 +27,6 @@ class KvorumExceptionTest {
         assertThatCode(() -> Invariant.check(true, "anything", null)).doesNotThrowAnyException();
         assertThatThrownBy(() -> Invariant.check(false, "a dot", 7))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("Invariant broken: expected a dot, found 7");
+                .hasMessage("Invariant violated: expected a dot, got 7");
     }
 }

@@ -17,7 +17,7 @@ class BodyMemoryTest {
         assertThatThrownBy(() -> memory.take(41))
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.OVERLOADED))
-                .hasMessageContaining("using 60 bytes of memory, and the limit is 100");
+                .hasMessageContaining("60 of 100 bytes in use");
         assertThat(memory.taken()).isEqualTo(60);
         memory.take(40);
         memory.giveBack(60);

@@ -197,9 +197,9 @@ class KvBusRoutesTest {
     void bad_messages_get_an_error_reply_and_never_an_exception() {
         coordinator = message -> Future.failedFuture(new AssertionError("must not be asked"));
         assertError(
-                ask("get", "hello"), "invalid_request", "must be a JsonObject like {\"key\": \"…\"}, found a String");
-        assertError(ask("get", null), "invalid_request", "found nothing");
-        assertError(ask("get", new JsonArray().add("key")), "invalid_request", "found a JsonArray");
+                ask("get", "hello"), "invalid_request", "must be a JsonObject like {\"key\": \"…\"}, got a String");
+        assertError(ask("get", null), "invalid_request", "got nothing");
+        assertError(ask("get", new JsonArray().add("key")), "invalid_request", "got a JsonArray");
         assertError(ask("get", new JsonObject()), "invalid_request", "\"key\" is missing");
         assertError(ask("get", new JsonObject().put("key", 7)), "invalid_request", "must be a string");
         assertError(ask("get", new JsonObject().put("key", "")), "invalid_key", "1 and 1024 bytes");

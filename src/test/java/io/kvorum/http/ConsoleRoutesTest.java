@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsoleRoutesTest {
     private static final String BROWSER = "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8";
     private static final String NOTHING_HERE =
-            "There is nothing at this path; the API is at /kv/:key, /cluster/, /health and /metrics";
+            "No such API endpoint. The API is served at /kv/:key, /cluster/, /health and /metrics";
 
     private static ApiFixture open;
 
@@ -98,7 +98,7 @@ class ConsoleRoutesTest {
                 "lib/preact.umd.js.map"
             })
     void no_other_name_leads_to_a_file(String name) {
-        assertProblem(open.send("GET", "/console/" + name), 404, "no_such_route", "no such file");
+        assertProblem(open.send("GET", "/console/" + name), 404, "no_such_route", "No such file");
     }
 
     @Test
@@ -199,7 +199,7 @@ class ConsoleRoutesTest {
             http.write("POST " + path + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + host
                     + "\r\nContent-Length: 2\r\n\r\n[]");
 
-            assertProblem(http.read(), 403, "foreign_origin", "not allowed from web pages");
+            assertProblem(http.read(), 403, "foreign_origin", "not allowed from this web page");
         }
     }
 }

@@ -45,13 +45,13 @@ class JsonShapeTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"number\":1.5} | must be a whole number, found a number",
-                "{\"number\":\"1\"} | must be a whole number, found a string",
+                "{\"number\":1.5} | must be a whole number, got a number",
+                "{\"number\":\"1\"} | must be a whole number, got a string",
                 "{\"number\":99999999999999999999} | must be a whole number",
-                "{\"flag\":1} | must be true or false, found a number",
+                "{\"flag\":1} | must be true or false, got a number",
                 "{\"w\":1.5} | must be a number of replicas, \"one\", \"quorum\" or \"all\"",
                 "{\"w\":true} | must be a number of replicas",
-                "{\"text\":7} | The thing's field \"text\" must be a string, found a number (line 1, column 9)",
+                "{\"text\":7} | The thing's field \"text\" must be a string, got a number (line 1, column 9)",
                 "{\"txet\":7} | valid fields are flag, number, text, w",
                 "{\"text\":\"a\" \"flag\":true} | is not valid JSON (line 1, column 13)",
                 "{\"text\":\"a | is not valid JSON",
@@ -109,7 +109,7 @@ class JsonShapeTest {
 
     @Test
     void deep_nesting_is_refused_at_its_first_bracket() {
-        assertThatThrownBy(() -> read("{\"text\":" + "[".repeat(100_000))).hasMessageContaining("found an array");
+        assertThatThrownBy(() -> read("{\"text\":" + "[".repeat(100_000))).hasMessageContaining("got an array");
         assertThatThrownBy(() -> read("[".repeat(100_000))).hasMessageContaining("is not a JSON object");
     }
 
@@ -155,8 +155,8 @@ class JsonShapeTest {
         assertThat(SHAPE.read(object).text("w")).isEqualTo("2");
         Map<String, Object> withNull = new HashMap<>();
         withNull.put("text", null);
-        assertThatThrownBy(() -> SHAPE.read(withNull)).hasMessageContaining("must be a string, found null");
-        assertThatThrownBy(() -> SHAPE.read(Map.of("number", 1.5))).hasMessageContaining("found Double");
+        assertThatThrownBy(() -> SHAPE.read(withNull)).hasMessageContaining("must be a string, got null");
+        assertThatThrownBy(() -> SHAPE.read(Map.of("number", 1.5))).hasMessageContaining("got Double");
         assertThatThrownBy(() -> SHAPE.read(Map.of("nope", 1))).hasMessageContaining("unknown field \"nope\"");
         Map<String, Object> withoutName = new HashMap<>();
         withoutName.put(null, "a");

@@ -121,8 +121,8 @@ class NodeProofTest {
         with(authority.node("node1")).startUnmet("node1");
 
         assertThat(look(authority.node("node2")).status()).as("a new node").isEqualTo(200);
-        assertNoNode(authority.node("till"), "till", 403, "belonged to an account");
-        assertNoNode(authority.node("revoked"), "revoked", 401, "is revoked");
+        assertNoNode(authority.node("till"), "till", 403, "was used by a client account");
+        assertNoNode(authority.node("revoked"), "revoked", 401, "has been revoked");
         assertNoNode(authority.node("expired"), "expired", 401, "expired at");
         assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "no host");
         assertNoNode(
@@ -130,14 +130,14 @@ class NodeProofTest {
                         .addSanDnsName("app")),
                 "node1",
                 403,
-                "belonged to an account");
+                "was used by a client account");
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.gateway.auth.ClientNames")) {
             new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
             eventually(() -> log.all().toString().contains("common name till"));
         }
         eventually(() -> look(ops).status() == 401);
-        assertNoNode(authority.node("till"), "till", 401, "belonged to an account");
+        assertNoNode(authority.node("till"), "till", 401, "was used by a client account");
     }
 
     @Test
@@ -145,7 +145,7 @@ class NodeProofTest {
         Issued own = authority.node("node1");
         with(own, secret()).startUnmet("node1");
 
-        assertNoNode(authority.node("till"), "till", 401, "needs access.clusterSecretFile too");
+        assertNoNode(authority.node("till"), "till", 401, "Set access.clusterSecretFile on the new");
         assertThat(look(own).status()).as("a member").isEqualTo(200);
 
         Issued two = authority.issue("two", "till,CN=Users,DC=corp", builder -> builder);
@@ -166,12 +166,12 @@ class NodeProofTest {
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", authority.node("node2")).status()).isEqualTo(200);
-        assertThat(lookAs("node1", authority.node("node2")).text()).contains("under another id");
+        assertThat(lookAs("node1", authority.node("node2")).text()).contains("to act as another node");
         assertThat(lookAs("node1", authority.client("all")).text()).contains("is not a valid node certificate");
         assertThat(lookAs("node1", clients.node("all")).text()).contains("is not a valid node certificate");
         assertThat(ask(shared, "GET", "/internal/fetch/k", null, InternalHeaders.NODE, "node2")
                         .text())
-                .contains("it has not joined");
+                .contains("is not in node1's member list");
         assertThat(ask(shared, "GET", "/kv/k", null, InternalHeaders.NODE, "node1")
                         .status())
                 .isEqualTo(401);
@@ -184,7 +184,7 @@ class NodeProofTest {
         with(shared, "tls.nodeCommonName=all").startUnmet("node1");
 
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
-        assertThat(lookAs("node2", shared).text()).contains("belonged to an account");
+        assertThat(lookAs("node2", shared).text()).contains("was used by a client account");
     }
 
     @Tag("long")
@@ -207,7 +207,7 @@ class NodeProofTest {
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
             account("node1", null, true);
             eventually(
-                    () -> log.all().toString().contains("Member node1 has the same name as an account's certificate"));
+                    () -> log.all().toString().contains("Member node1 has the same name as a client account's certificate"));
         }
 
         awaitWriteToBoth();

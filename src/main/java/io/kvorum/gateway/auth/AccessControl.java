@@ -85,7 +85,7 @@ public final class AccessControl {
         }
         if (config.namesAccounts() && !hasAccounts) {
             LOG.warn(
-                    "access.accountsFile has no accounts, so anyone has access until you add one with kvorum token create");
+                    "access.accountsFile contains no accounts, so anyone has access. Run \"kvorum token create\" to add an account");
         }
     }
 
@@ -130,8 +130,8 @@ public final class AccessControl {
     private void warnOfMissingProvider(Account account) {
         if (jwts == null && account.jwtSubject() != null && !account.revoked()) {
             LOG.warn(
-                    "The account {} has a JWT subject, but JWTs are not configured on this node; set jwt.keysFile, jwt.issuer and"
-                            + " jwt.audience",
+                    "Account {} has a JWT subject, but JWT authentication is not configured on this node. Set jwt.keysFile, jwt.issuer"
+                            + " and jwt.audience",
                     account.name());
         }
     }

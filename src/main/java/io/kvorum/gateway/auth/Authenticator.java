@@ -113,7 +113,7 @@ public final class Authenticator {
 
     private Caller valid(Account account, Caller.Kind kind, Need need) {
         if (account.revoked()) {
-            throw ended(account, "is revoked", kind, need);
+            throw ended(account, "has been revoked", kind, need);
         }
         if (account.expires() != null && account.hasExpired(clock.wallMillis())) {
             throw ended(account, "expired at " + account.expires(), kind, need);
@@ -122,7 +122,7 @@ public final class Authenticator {
     }
 
     private static KvorumException ended(Account account, String how, Caller.Kind kind, Need need) {
-        String why = "The account " + account.name() + " " + how + "; ask the operator for a new one";
+        String why = "Account " + account.name() + " " + how + "; ask your administrator for new credentials";
         return kind == Caller.Kind.CERTIFICATE ? need.unauthenticated(why) : TokenFault.INVALID.refusal(need, why);
     }
 }

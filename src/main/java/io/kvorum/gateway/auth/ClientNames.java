@@ -32,8 +32,8 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "No account has the common name {} any more. If its certificate has the usage serverAuth, keep the account and revoke"
-                        + " it instead: otherwise, after a restart, this node could mistake the certificate for that of a new node",
+                "Certificate common name {} was removed from the accounts file. If that certificate allows serverAuth, this node could"
+                        + " mistake its holder for a new node after a restart. To prevent this, restore the account and revoke it instead",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

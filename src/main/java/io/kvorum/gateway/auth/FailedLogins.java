@@ -38,7 +38,7 @@ public final class FailedLogins {
 
     static KvorumException tooMany(String why) {
         return new KvorumException(
-                FailureCode.TOO_MANY_FAILED_LOGINS, "Too many logins from this address have failed. " + why);
+                FailureCode.TOO_MANY_FAILED_LOGINS, "Too many failed logins from this address. " + why);
     }
 
     /** With IPv6 one machine has a whole network to choose from. */

@@ -48,8 +48,8 @@ final class JwtKeys {
         }
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "it contains no public signing key; expected the provider's JWKS, {\"keys\": […]}, or PEM with BEGIN PUBLIC KEY or"
-                            + " BEGIN CERTIFICATE, for one of " + ALGORITHMS);
+                    "the file contains no public signing key. Expected the identity provider's JWKS ({\"keys\": […]}) or a PEM file (BEGIN"
+                            + " PUBLIC KEY or BEGIN CERTIFICATE). Supported algorithms are " + ALGORITHMS);
         }
     }
 
@@ -61,7 +61,7 @@ final class JwtKeys {
                             .toList();
         } catch (DecodeException | ClassCastException e) {
             throw new IllegalArgumentException(
-                    "its JSON is malformed, or is not a JWKS like {\"keys\": [{\"kty\": …}]}");
+                    "the file is not a valid JWKS; expected JSON like {\"keys\": [{\"kty\": …}]}");
         }
     }
 

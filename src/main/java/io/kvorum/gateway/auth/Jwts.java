@@ -85,18 +85,18 @@ final class Jwts {
         long now = clock.wallMillis();
         if (now - leewayMillis >= verdict.untilMillis()) {
             throw TokenFault.EXPIRED.refusal(
-                    need, "The JWT of " + verdict.caller().name() + " has expired; get a new one");
+                    need, "The JWT for user \"" + verdict.caller().name() + "\" has expired; request a new one");
         }
         if (now + leewayMillis < verdict.fromMillis()) {
             throw TokenFault.NOT_YET_VALID.refusal(
-                    need, "The JWT is not valid yet (nbf); check the clocks of the node and the identity provider");
+                    need, "The JWT is not valid yet (nbf claim). Check the clocks on the node and the identity provider");
         }
         return verdict.caller();
     }
 
     private Verdict check(String token, String source) {
         if (forgeries.isOut(source)) {
-            throw FailedLogins.tooMany("New JWTs are not being verified at the moment; try again in a second");
+            throw FailedLogins.tooMany("Verification of new JWTs is paused; retry in a second");
         }
         JsonObject claims = keys.claims(token);
         if (claims == null) {
@@ -114,7 +114,7 @@ final class Jwts {
         if (!(claims.getValue("exp") instanceof Number until
                 && claims.getValue("nbf", 0) instanceof Number from
                 && claims.getValue("sub") instanceof String subject)) {
-            return Verdict.refused("must have the claims sub (subject) and exp (expiry, in seconds since 1970)");
+            return Verdict.refused("must have the claims sub (subject) and exp (expiry as Unix time)");
         }
         Caller caller = new Caller(Caller.Kind.JWT, subject, Rights.of(words(claim(claims, config.rightsClaim()))));
         return new Verdict(caller, from.doubleValue() * 1_000, until.doubleValue() * 1_000, null);

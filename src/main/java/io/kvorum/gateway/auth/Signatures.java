@@ -43,15 +43,16 @@ public final class Signatures {
         SignedCall call = SignedCall.verify(secrets, header, head);
         if (call == null) {
             throw Need.MEMBER.unauthenticated(
-                    "It is not signed with this cluster's secret: access.clusterSecretFile must be the same on all members");
+                    "The request is not signed with this cluster's secret; access.clusterSecretFile must be the same on all members");
         }
         long age = Math.abs(clock.wallMillis() - call.stamp().millis());
         if (age > mostAgeMillis) {
             throw Need.MEMBER.unauthenticated(
-                    "Its signature is " + age / 1_000 + " s off this node's clock: set the clocks of both nodes");
+                    "The signature's timestamp differs from this node's clock by " + age / 1_000
+                            + " s; set the clocks of both nodes to the correct time (check NTP)");
         }
         if (!seen.isFirst(call.stamp().sender(), call.stamp().number())) {
-            throw Need.MEMBER.unauthenticated("Its signature has already been used");
+            throw Need.MEMBER.unauthenticated("The signature has already been used (replayed request)");
         }
         return call;
     }
@@ -59,7 +60,7 @@ public final class Signatures {
     /** The body, if it is the one that was signed; else throws UNAUTHENTICATED. */
     public static byte[] signedBody(SignedCall call, byte[] body) {
         if (!call.hasBody(body)) {
-            throw Need.MEMBER.unauthenticated("Its body does not match its signature");
+            throw Need.MEMBER.unauthenticated("The request body does not match its signature");
         }
         return body;
     }

@@ -97,8 +97,8 @@ public final class BatchRoutes {
             if (exchange.header(condition.header()) != null) {
                 throw new KvorumException(
                         FailureCode.INVALID_REQUEST,
-                        "A batch cannot be conditional as a whole, found the header " + condition.header()
-                                + "; give each item its own \"" + condition.name() + "\"");
+                        "The " + condition.header() + " header is not supported on a batch. Set \"" + condition.name()
+                                + "\" on each item instead");
             }
         }
     }

@@ -70,7 +70,7 @@ final class LayoutBody {
         if (number != null && (number < 1 || number > QuorumSpec.MAX_N)) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    name + " must be a number of replicas from 1 to " + QuorumSpec.MAX_N + ", found " + number);
+                    name + " must be between 1 and " + QuorumSpec.MAX_N + " replicas, got " + number);
         }
         return number == null ? null : (Integer) number.intValue();
     }
@@ -83,7 +83,7 @@ final class LayoutBody {
         }
         if (!(found instanceof JsonArray ids) || ids.isEmpty() || !ids.stream().allMatch(String.class::isInstance)) {
             throw invalid(
-                    "The body's field \"members\" must be an array of one or more ids, like [\"node1\", \"node2\"]");
+                    "The field \"members\" must be a non-empty array of node ids, like [\"node1\", \"node2\"]");
         }
         return ids.stream().map(id -> ClusterRoutes.id((String) id)).toList();
     }

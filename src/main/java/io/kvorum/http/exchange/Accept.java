@@ -117,7 +117,7 @@ public final class Accept {
     private static KvorumException malformed(String range) {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                "The Accept header has \"" + range + "\", which is not a valid media range");
+                "The Accept header contains an invalid media range \"" + range + "\"");
     }
 
     /** Whether everything is as welcome as everything else. */

@@ -104,7 +104,7 @@ public interface Exchange {
             throw new KvorumException(
                     FailureCode.LENGTH_REQUIRED,
                     method() + " " + pattern()
-                            + " needs a body: send Content-Length (0 for an empty one) or Transfer-Encoding: chunked");
+                            + " requires a body. Send Content-Length (0 for an empty body) or Transfer-Encoding: chunked");
         }
     }
 

@@ -53,7 +53,7 @@ public final class JsonBodies {
     public static KvorumException unsupported(Exchange exchange, String expected, MediaType found) {
         return new KvorumException(
                 FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                exchange.method() + " " + exchange.pattern() + " expects " + expected + ", found " + found.name());
+                exchange.method() + " " + exchange.pattern() + " expects " + expected + ", got " + found.name());
     }
 
     /**
@@ -66,8 +66,8 @@ public final class JsonBodies {
         if (!type.isJson()) {
             throw new KvorumException(
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    exchange.method() + " " + exchange.pattern() + " expects JSON, found " + type.name()
-                            + "; send it with Content-Type: application/json");
+                    exchange.method() + " " + exchange.pattern() + " expects JSON, got " + type.name()
+                            + "; send the body with Content-Type: application/json");
         }
         type.requireUtf8();
     }

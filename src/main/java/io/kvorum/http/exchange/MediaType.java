@@ -47,7 +47,7 @@ public record MediaType(String name, String charset) {
         if (!RequestRules.isContentType(header)) {
             throw new KvorumException(
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "Content-Type must look like type/subtype, found \"" + header + "\"");
+                    "Content-Type must look like type/subtype, got \"" + header + "\"");
         }
         String name = nameOf(header);
         int parameters = header.indexOf(';');
@@ -79,7 +79,7 @@ public record MediaType(String name, String charset) {
         if (!plain && (name.equals(JSON_NAME) || name.equals(NDJSON_NAME))) {
             throw new KvorumException(
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "The parameters of " + name + " are malformed, or name two charsets: \"" + parameters + "\"");
+                    "Content-Type " + name + " has malformed parameters or more than one charset: \"" + parameters + "\"");
         }
         return charset;
     }
@@ -101,7 +101,7 @@ public record MediaType(String name, String charset) {
     public MediaType requireUtf8() {
         if (charset != null && !charset.equals("utf-8") && !charset.equals("utf8")) {
             throw new KvorumException(
-                    FailureCode.UNSUPPORTED_MEDIA_TYPE, name + " must be UTF-8, found charset " + charset);
+                    FailureCode.UNSUPPORTED_MEDIA_TYPE, name + " must be UTF-8, got charset " + charset);
         }
         return this;
     }

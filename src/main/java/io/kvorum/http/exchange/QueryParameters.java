@@ -44,7 +44,7 @@ public final class QueryParameters {
                         + (accepted.isEmpty() ? "none" : String.join(", ", accepted)));
             }
             if (values.containsKey(name)) {
-                throw invalid("The query parameter \"" + name + "\" is given more than once");
+                throw invalid("The query parameter \"" + name + "\" is specified more than once");
             }
             values.put(name, hasValue ? decode(query.substring(equals + 1, end)) : null);
             from = end + 1;
@@ -80,7 +80,7 @@ public final class QueryParameters {
         try {
             return PercentEncoding.decode(raw);
         } catch (IllegalArgumentException e) {
-            throw invalid("The query is malformed: in \"" + raw + "\" " + e.getMessage());
+            throw invalid("The query string is malformed at \"" + raw + "\": " + e.getMessage());
         }
     }
 

@@ -53,7 +53,7 @@ public final class Guard {
         if (tls == TlsMode.REQUIRED && TlsState.of(request.connection()) == null) {
             throw new KvorumException(
                     FailureCode.TLS_REQUIRED,
-                    "This node requires TLS (tls.mode is required): use https:// with the same port");
+                    "This node requires TLS (tls.mode=required). Use https:// on the same port");
         }
         if (tls == TlsMode.OPTIONAL && TlsState.of(request.connection()) == null) {
             control.countPlain();
@@ -136,26 +136,25 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "A node must present a server and client certificate from the cluster's CA, with its id as the common name."
-                        + " Otherwise all nodes need the same access.clusterSecretFile"
+                ? "A node must present a certificate from the cluster's CA that allows serverAuth and clientAuth and has the node id as its"
+                        + " common name. Alternatively, give all nodes the same access.clusterSecretFile"
                 : "Nodes authenticate each other with access.clusterSecretFile, or by TLS with tls.authoritiesFile; the setting must"
                         + " match on both nodes";
     }
 
     private static String howToLogIn(Certified certified, TlsState state) {
-        String token = "send a token in the header Authorization: Bearer TOKEN";
+        String token = "send a token in the header \"Authorization: Bearer TOKEN\"";
         if (certified == null) {
-            return "No credentials were provided: " + token
+            return "No credentials were provided; " + token
                     + (state != null && state.mayHaveEd25519Certificate()
-                            ? ". A client certificate must have a P-256, P-384 or RSA key: this node does not support Ed25519 client"
-                                    + " certificates"
+                            ? ". This node does not support Ed25519 client certificates; use a P-256, P-384 or RSA key"
                             : "");
         }
         return certified.commonName() == null
-                ? "The certificate's subject, " + certified.subject()
-                        + ", must have exactly one common name to identify an account: use such a certificate, or "
+                ? "The certificate's subject (" + certified.subject()
+                        + ") must have exactly one common name to identify an account. Use a different certificate, or "
                         + token
-                : "No account matches the certificate's common name, " + certified.commonName() + ": " + token;
+                : "No account matches the certificate's common name \"" + certified.commonName() + "\"; " + token;
     }
 
     /** Refuses a caller who may not use the route. Whether it may have a key is asked by the gateway. */
@@ -178,7 +177,7 @@ public final class Guard {
                     need.right(),
                     need.isForNodesOnly()
                             ? ", which only nodes have"
-                            : "; grant it with kvorum token create --" + need.right());
+                            : "; grant it with \"kvorum token create --" + need.right() + "\"");
         }
     }
 }

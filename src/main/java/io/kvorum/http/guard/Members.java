@@ -29,7 +29,7 @@ final class Members {
         if (named != null && !named.equals(id)) {
             throw node.lacks(
                     Need.OF_MEMBERS,
-                    " under another id: the common name of a node's certificate must be its node.id,"
+                    " to act as another node. The common name in a node's certificate must match its node.id,"
                             + " unless all nodes have the same access.clusterSecretFile");
         }
         Topology known = topology.get();
@@ -41,11 +41,11 @@ final class Members {
             if (need == Need.ADMIN_OR_NEWCOMER || !handovers.goesOn(id)) {
                 throw node.lacks(
                         need.right(),
-                        ": it was removed from the cluster. Stop it, or add it again with kvorum cluster join " + id
-                                + " HOST:PORT");
+                        " because it was removed from the cluster. Stop that node, or add it again with \"kvorum cluster join "
+                                + id + " HOST:PORT\"");
             }
         } else if (!takesStranger(known, need, request)) {
-            throw node.lacks(need.right(), ": it has not joined, as far as " + self + " knows");
+            throw node.lacks(need.right(), " because it is not in " + self + "'s member list");
         }
     }
 

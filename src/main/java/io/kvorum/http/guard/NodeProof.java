@@ -59,8 +59,8 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "it needs the node's id or tls.nodeCommonName as its only common name, the usages serverAuth and clientAuth, and a"
-                            + " CA listed in tls.authoritiesFile, unless all nodes have the same access.clusterSecretFile");
+                    "it must have the node id or tls.nodeCommonName as its only common name, allow serverAuth and clientAuth, and be issued"
+                            + " by a CA in tls.authoritiesFile. Alternatively, give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
@@ -72,13 +72,13 @@ final class NodeProof {
                     ? takenAlthoughAccount(id, known)
                     : because(
                             certified,
-                            "its common name belongs or belonged to an account, and a new node needs a unique id");
+                            "its common name is or was used by a client account. Give the new node a unique id");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
-            return because(certified, "it has no host among its subject alternative names");
+            return because(certified, "its subject alternative names include no host name or IP address");
         }
         return control.asksNewcomersForSecret() && (known == null || !known.knows(id))
-                ? because(certified, "this cluster has a secret, so a new node needs access.clusterSecretFile too")
+                ? because(certified, "this cluster also requires its shared secret. Set access.clusterSecretFile on the new node")
                 : Optional.empty();
     }
 
@@ -96,8 +96,8 @@ final class NodeProof {
     private Optional<String> takenAlthoughAccount(String id, Topology known) {
         if (known.isMember(id) && warnedOf.add(id)) {
             LOG.warn(
-                    "Member {} has the same name as an account's certificate. If it is a client and not one of your nodes, remove it:"
-                            + " kvorum cluster leave {}",
+                    "Member {} has the same name as a client account's certificate. If this member is not one of your nodes, remove it"
+                            + " with \"kvorum cluster leave {}\"",
                     id,
                     id);
         }

@@ -18,7 +18,7 @@ public final class WebPages {
 
     /** By default nginx sends the name of its {@code upstream} block, which the user has never typed. */
     private static final String BEHIND_A_PROXY =
-            ". If you requested a different name, a proxy has replaced the Host header: configure it to forward the header (in nginx:"
+            ". If you requested a different name, configure your proxy to forward the original Host header (in nginx:"
                     + " proxy_set_header Host $host)";
 
     /** The node's own names, with those of {@code http.hosts}. */
@@ -55,7 +55,7 @@ public final class WebPages {
             throw new KvorumException(
                     FailureCode.FOREIGN_HOST,
                     "The node does not serve the host name "
-                            + request.authority().host() + "; if that is one of its names, add it to http.hosts"
+                            + request.authority().host() + ". To allow this name, add it to http.hosts"
                             + BEHIND_A_PROXY);
         }
     }
@@ -65,11 +65,11 @@ public final class WebPages {
         if (hasForeignHost(request)) {
             throw new KvorumException(
                     FailureCode.FOREIGN_HOST,
-                    "The node allows anonymous access, so it does not serve the console at the host name "
+                    "The console is not served at the host name "
                             + request.authority().host()
-                            + BEHIND_A_PROXY
-                            + ". Otherwise list the node's names in http.hosts, which also blocks other names for the API, or enable"
-                            + " accounts. IP addresses and localhost always work");
+                            + " because the node allows anonymous access. Use an IP address or localhost, enable accounts, or list the"
+                            + " node's host names in http.hosts (the API then rejects all other names)"
+                            + BEHIND_A_PROXY);
         }
     }
 
@@ -117,8 +117,8 @@ public final class WebPages {
         if (origin != null) {
             throw new KvorumException(
                     FailureCode.FOREIGN_ORIGIN,
-                    "POST " + pattern + " is not allowed from web pages, but the header Origin: " + origin
-                            + " shows that one sent it; use the command line or a client that sends no Origin header, or see http.origins");
+                    "POST " + pattern + " is not allowed from this web page (Origin: " + origin
+                            + "). Use the command line or a client that sends no Origin header, or see http.origins");
         }
     }
 }

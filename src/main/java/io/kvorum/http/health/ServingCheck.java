@@ -76,12 +76,12 @@ public final class ServingCheck {
         }
         if (!holdsRanges(known)) {
             throw readGate.isConfirmed()
-                    ? refusal("receiving", "The node is still receiving key ranges")
-                    : refusal("unconfirmed", "The node is waiting for a member to confirm that its data is complete");
+                    ? refusal("receiving", "The node is still receiving its data from other members")
+                    : refusal("unconfirmed", "The node is waiting for another member to confirm that no local data is missing");
         }
         // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
         if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
-            throw refusal("unreached", "The node cannot reach any other member yet. If this persists, check its log");
+            throw refusal("unreached", "The node cannot reach any other member yet. If this persists, check the node's log");
         }
         long missing = reached.stream()
                 .filter(member -> !member.equals(self) && !pingedBy.contains(member))
@@ -89,12 +89,12 @@ public final class ServingCheck {
         if (missing > 0) {
             throw refusal(
                     "unreached",
-                    "The node is waiting to be contacted by " + missing
-                            + " of the members that it can reach. If this persists, check that"
-                            + " they can reach it at http.advertised");
+                    "The node has not yet been contacted by " + missing
+                            + " of its reachable peers. If this persists, check that"
+                            + " all members can connect to its http.advertised address");
         }
         if (warmUp != null && known.memberIds().size() > 1 && !warmUp.isOver()) {
-            throw refusal("warming_up", "The node is warming up after its restart, which takes a few seconds");
+            throw refusal("warming_up", "The node is warming up after a restart. This takes a few seconds");
         }
         hasServed = true;
     }

@@ -161,15 +161,15 @@ public final class InternalRoutes {
         if (records.size() > 1 && body.length > limits.batchBytes()) {
             throw new KvorumException(
                     FailureCode.TOO_LARGE,
-                    "A batch may be at most " + limits.batchBytes() + " bytes (limits.batchBytes), found "
+                    "A batch must not exceed " + limits.batchBytes() + " bytes (limits.batchBytes), got "
                             + body.length,
                     Map.of("limit", limits.batchBytes()));
         }
         if (!batch && records.size() != 1) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "application/json must contain one record on one line, found " + records.size()
-                            + "; use application/x-ndjson for several");
+                    "An application/json body must contain exactly one record on one line, got " + records.size()
+                            + ". Use application/x-ndjson to send multiple records");
         }
         return records;
     }
@@ -184,7 +184,7 @@ public final class InternalRoutes {
         String self = config.node().id();
         if (members.hasApplied(self) && !members.isReplica(self)) {
             KvorumException refusal = new KvorumException(
-                    FailureCode.UNAVAILABLE, "Node " + self + " accepts no records until a move makes it a replica");
+                    FailureCode.UNAVAILABLE, "Node " + self + " cannot accept records until a layout change makes it a replica");
             return Future.succeededFuture(
                     records.results(Collections.nCopies(records.good().size(), refusal)));
         }

@@ -255,7 +255,7 @@ public final class PeerGate {
                             "The header " + InternalHeaders.CLUSTER + " is missing; it must name the sender's cluster")
                     : new KvorumException(
                             FailureCode.FOREIGN_CLUSTER,
-                            "This node belongs to the cluster \"" + cluster + "\", but the request is for \"" + named
+                            "This node belongs to cluster \"" + cluster + "\", but the request is for cluster \"" + named
                                     + "\"",
                             Map.of("cluster", cluster));
         }
@@ -330,13 +330,13 @@ public final class PeerGate {
         Topology members = topology.get();
         boolean alone = members != null && members.members().size() == 1;
         boolean isNew = members != null && callerOrNull != null && !members.isMember(callerOrNull);
-        return node + " places replicas with " + placement + ", and " + caller + " with " + theirs
-                + ": quorum.n and cluster.vnodes must be the same on all nodes of a cluster. "
+        return "Replication settings differ: " + node + " has " + placement + ", but " + caller + " has " + theirs
+                + ". quorum.n and cluster.vnodes must be the same on all nodes of a cluster. "
                 + (alone
-                        ? node + " is the only member so far: restart it with " + flags(theirs)
-                                + ", and keep these flags"
-                        : "Restart the new node with the other node's settings"
-                                + (isNew ? ", " + caller + " with " + flags(placement) : ""));
+                        ? "Since " + node + " is the only member so far, restart it with \"" + flags(theirs)
+                                + "\" and use these flags from now on"
+                        : "Restart the new node with the existing cluster's settings"
+                                + (isNew ? " (start " + caller + " with \"" + flags(placement) + "\")" : ""));
     }
 
     private static String flags(String placement) {
@@ -355,9 +355,9 @@ public final class PeerGate {
         if (receiver != null && !receiver.equals(node)) {
             throw new KvorumException(
                     FailureCode.WRONG_NODE,
-                    "This is " + node + ", but the call is for " + receiver
-                            + ": the sender is using an old address until it learns the new one. If this persists, correct"
-                            + " cluster.peers on the sender",
+                    "A request for " + receiver + " reached " + node
+                            + " instead. The sender has an outdated address and should learn the new one automatically. If this persists,"
+                            + " correct cluster.peers on the sender",
                     Map.of("node", node));
         }
     }
@@ -370,7 +370,7 @@ public final class PeerGate {
     static void requireTime(Exchange exchange, long deadlineNanos) {
         if (exchange.remainingMillis(deadlineNanos) <= 0) {
             throw new KvorumException(
-                    FailureCode.DEADLINE_EXPIRED, "The sender's deadline passed before processing began");
+                    FailureCode.DEADLINE_EXPIRED, "The sender's request timed out before processing began");
         }
     }
 
@@ -432,7 +432,7 @@ public final class PeerGate {
             return new Member("sender", address).address();
         } catch (IllegalArgumentException e) {
             throw new KvorumException(
-                    FailureCode.INVALID_REQUEST, "The header " + InternalHeaders.ADDRESS + ": " + e.getMessage());
+                    FailureCode.INVALID_REQUEST, "The header " + InternalHeaders.ADDRESS + " is invalid: " + e.getMessage());
         }
     }
 
@@ -441,7 +441,7 @@ public final class PeerGate {
         if (number < 0) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The header " + name + " must be a whole number, found \"" + text + "\"");
+                    "The header " + name + " must be a whole number, got \"" + text + "\"");
         }
         return number;
     }

@@ -26,7 +26,7 @@ public final class TakenCalls {
             return;
         }
         if (!taken.add(id)) {
-            throw new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The call " + id + " was already received");
+            throw new KvorumException(FailureCode.OUTCOME_UNKNOWN, "Duplicate request " + id + " was ignored");
         }
         if (taken.size() > REMEMBERED) {
             Iterator<String> eldest = taken.iterator();

@@ -17,7 +17,7 @@ enum Envelope {
     FORM;
 
     private static final String BYTES = "Content-Type: " + MediaType.BYTES_NAME;
-    private static final String AS_IT_IS = BYTES + " to store the body as it is";
+    private static final String AS_IT_IS = BYTES + " to store the body as is";
 
     /**
      * What the body of a PUT is by its content type.
@@ -36,8 +36,8 @@ enum Envelope {
         if (!type.name().equals(MediaType.FORM_NAME)) {
             throw new KvorumException(
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "The body is a multipart form (" + type.name()
-                            + "), as sent by curl -F, which is not supported; send only the value, with curl -T or --data-binary and "
+                    "Multipart forms (" + type.name()
+                            + ", as sent by curl -F) are not supported. Send only the value, using curl -T or --data-binary with "
                             + BYTES);
         }
         type.requireUtf8();
@@ -59,8 +59,8 @@ enum Envelope {
             case FORM ->
                 new KvorumException(
                         FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                        "The body is labelled as a form (" + MediaType.FORM_NAME
-                                + "), the default of curl -d, and is not a valid JSON request: "
+                        "The body was sent as a form (" + MediaType.FORM_NAME
+                                + ", the default for curl -d) and is not a valid JSON request. "
                                 + refusal.getMessage()
                                 + ". Send Content-Type: application/json with a valid request, or "
                                 + AS_IT_IS);

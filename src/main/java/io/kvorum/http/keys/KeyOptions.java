@@ -92,7 +92,7 @@ public final class KeyOptions {
         if (member != null && !member.equals(said)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The " + name + " header and the body's field \"" + field.name() + "\" differ; send only one");
+                    "The " + name + " header conflicts with the body's field \"" + field.name() + "\"; send only one");
         }
         return said;
     }

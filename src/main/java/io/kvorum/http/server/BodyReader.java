@@ -152,7 +152,7 @@ public final class BodyReader implements UploadWatch.Upload {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 failure instanceof HttpClosedException
-                        ? "The client disconnected before its body was complete"
+                        ? "The client disconnected before sending the complete body"
                         : "The body is not valid HTTP: " + failure.getMessage());
     }
 

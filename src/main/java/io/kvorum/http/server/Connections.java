@@ -59,7 +59,7 @@ public final class Connections {
         });
         connection.exceptionHandler(failure -> LOG.debug("A connection failed", failure));
         if (open > limits.open() + limits.reserved()) {
-            LOG.debug("Closing a connection: {} are open (limits.connections)", open - 1);
+            LOG.debug("Rejecting a connection: {} connections are already open (limits.connections)", open - 1);
             connection.close();
             return;
         }

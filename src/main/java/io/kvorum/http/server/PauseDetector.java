@@ -67,7 +67,7 @@ public final class PauseDetector {
             state = new State(now, gapMillis, true, now);
             if (gapMillis >= usualTimeoutMillis) {
                 LOG.warn(
-                        "The node was paused for about {} ms; rejecting the writes that were waiting during the pause",
+                        "The node's process was paused for about {} ms. Rejecting writes that were queued during the pause, as they may have timed out",
                         gapMillis);
             }
         } else if (before.isCatchingUp()) {

@@ -61,9 +61,9 @@ public final class ReservedConnections {
         if (audience.isBounded()) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The node has " + limit
-                            + " connections open (limits.connections); further connections are reserved for other"
-                            + " nodes and probes",
+                    "Too many connections (the limit is " + limit
+                            + ", see limits.connections). The remaining connection slots are reserved for other"
+                            + " nodes and health probes",
                     Map.of("limit", limit));
         }
     }

@@ -44,11 +44,9 @@ public final class ServerLoad {
         this.followers = new FollowerLimit(config.followers());
         this.connectedFollowers = followers.part(
                 limits.followers(),
-                "allow more than " + limits.open()
-                        + " connections, of which watches and waiting reads may use three quarters: "
-                        + (limits.shortage() == null
-                                ? "raise limits.connections"
-                                : "raise the open file limit (ulimit -n), which caps limits.connections"));
+                (limits.shortage() == null ? "increase limits.connections" : "increase the open file limit (ulimit -n)")
+                        + ". Watches and long polls may use three quarters of the " + limits.open()
+                        + " connections that this setting allows");
         if (limits.serious()) {
             LOG.warn(limits.shortage());
         } else if (limits.shortage() != null) {
@@ -61,7 +59,7 @@ public final class ServerLoad {
                 .description("Client requests in progress")
                 .register(meters);
         Gauge.builder("kvorum.followers", followers, FollowerLimit::followers)
-                .description("Watches and waiting reads, over HTTP and the event bus")
+                .description("Watches and long polls, over HTTP and the event bus")
                 .register(meters);
         Gauge.builder("kvorum.http.body.memory", admission.bodies(), BodyMemory::taken)
                 .description("Memory used by request bodies and large responses")

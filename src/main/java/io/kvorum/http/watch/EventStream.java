@@ -61,7 +61,7 @@ final class EventStream implements UnsentEvents.Reader {
         if (encoded == null) {
             KvorumException full = new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The memory limit for unread watch events was reached; resume the watch. A larger heap raises the limit");
+                    "The memory limit for unread watch events was reached. Resume the watch, and increase the node's heap size if this recurs");
             watch.close();
             take(new WatchEvents(List.of(new WatchEvent.Stale(full)), true));
             return;

@@ -269,7 +269,7 @@ class JwtsTest {
             assertRefused("a.b." + i, "not signed by any key");
         }
 
-        assertRefused(fresh, "Too many logins");
+        assertRefused(fresh, "Too many failed logins");
         assertThat(caller(known)).isEqualTo(ann);
         assertThat(caller(fresh, "127.0.0.2").name()).isEqualTo("bob");
     }
@@ -399,7 +399,7 @@ class JwtsTest {
                             .text())
                     .contains("The account cart lacks the monitor permission");
             RawHttp.Answer revoked = metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "old")));
-            assertThat(revoked.text()).contains("The account old is revoked");
+            assertThat(revoked.text()).contains("Account old has been revoked");
             assertThat(revoked.header("WWW-Authenticate")).isEqualTo(INVALID_TOKEN);
         }
     }

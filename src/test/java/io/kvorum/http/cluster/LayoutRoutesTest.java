@@ -84,13 +84,13 @@ class LayoutRoutesTest {
             value = {
                 "{\"dryRun\":true} | specifies no change",
                 "{\"members\":null} | specifies no change",
-                "{\"n\":65} | 1 to 64, found 65",
-                "{\"n\":4294967299} | 1 to 64, found 4294967299",
-                "{\"w\":0} | 1 to 64, found 0",
+                "{\"n\":65} | between 1 and 64 replicas, got 65",
+                "{\"n\":4294967299} | between 1 and 64 replicas, got 4294967299",
+                "{\"w\":0} | between 1 and 64 replicas, got 0",
                 "{\"zones\":\"on\"} | must be true or false",
-                "{\"members\":\"a,b\"} | an array of one or more ids",
-                "{\"members\":[]} | an array of one or more ids",
-                "{\"members\":[null]} | an array of one or more ids",
+                "{\"members\":\"a,b\"} | a non-empty array of node ids",
+                "{\"members\":[]} | a non-empty array of node ids",
+                "{\"members\":[null]} | a non-empty array of node ids",
                 "{\"members\":[\"a b\"]} | A node id must be",
             })
     void bad_bodies_are_refused_with_the_expected_form(String body, String expected) {

@@ -225,13 +225,13 @@ class InternalRoutesTest {
     void the_node_that_can_change_its_number_of_replicas_is_told_how() {
         String[] joining = {"X-Kvorum-Placement", "n=3,vnodes=150", "X-Kvorum-Node", "node4"};
         assertThat(replicate(lines(record("a")), joining).json().getString("detail"))
-                .contains("node1 places", "node4 with n=3", "Restart the new node");
+                .contains("settings differ: node1 has", "node4 has n=3", "Restart the new node");
 
         Topology before = api.topology;
         api.topology = Topology.initial(List.of(new Member("node1", "localhost:8080")));
         try {
             assertThat(replicate(lines(record("a")), joining).json().getString("detail"))
-                    .contains("node1 is the only member so far: restart it with --n 3 --set cluster.vnodes=150");
+                    .contains("node1 is the only member so far, restart it with \"--n 3 --set cluster.vnodes=150\"");
         } finally {
             api.topology = before;
         }
@@ -647,7 +647,7 @@ class InternalRoutesTest {
                 "1-9-00000000000000cc");
 
         assertProblem(answer, 503, "wrong_node");
-        assertThat(answer.json().getString("detail")).contains("This is node1", "for node3");
+        assertThat(answer.json().getString("detail")).contains("reached node1", "for node3");
         assertCarriesTheNodesSide(answer);
         assertThat(answer.header("X-Kvorum-Life")).isNull();
         assertThat(api.asked).isEmpty();

@@ -115,7 +115,7 @@ class DocumentRoutesTest {
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("detail"))
                 .contains("is not valid JSON")
-                .contains("send Content-Type: application/octet-stream to store the body as it is");
+                .contains("send Content-Type: application/octet-stream to store the body as is");
     }
 
     @Test

@@ -112,7 +112,7 @@ class KeyExpiryTest {
                 "?ttl=90s | {'value':'a','expires':'2030-12-24T20:15:30Z'} | mutually exclusive",
                 "'' | {'value':'a','ttl':true} | must be a duration like",
                 "'' | {'value':'a','ttl':-1.5} | must be a duration like",
-                "'' | {'value':'a','ttl':null,'ttl':1} | twice",
+                "'' | {'value':'a','ttl':null,'ttl':1} | duplicate field",
                 "'' | {'value':'a','tll':null} | unknown field",
                 "'' | {'value':null,'valueBase64':'YQ=='} | found both",
                 "'' | {'value':'a','expires':1924373730} | must be a string",

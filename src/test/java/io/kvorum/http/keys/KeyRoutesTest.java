@@ -403,7 +403,7 @@ class KeyRoutesTest {
                 "{\"value\":\"a\",} | is not valid JSON",
                 "{'value':\"a\"} | is not valid JSON",
                 "{\"value\":NaN} | is not valid JSON",
-                "{\"value\":\"a\",\"value\":\"b\"} | has the field \"value\" twice",
+                "{\"value\":\"a\",\"value\":\"b\"} | has a duplicate field \"value\"",
                 "{\"valeu\":\"a\"} | unknown field \"valeu\"; valid fields are contentType, context, expires, ttl, value, valueBase64",
                 "{\"value\":{\"a\":01}} | is not valid JSON (line 1",
                 "{\"value\":[1,]} | is not valid JSON",
@@ -581,7 +581,7 @@ class KeyRoutesTest {
         RawHttp.Answer differ = api.sendBody(
                 "PUT", "/kv/k", "{\"value\":\"b\",\"context\":\"" + token + "\"}", "X-Kvorum-Context", "x");
         assertProblem(differ, 400, "invalid_request");
-        assertThat(differ.json().getString("detail")).contains("differ");
+        assertThat(differ.json().getString("detail")).contains("conflicts with");
     }
 
     @Test

@@ -93,7 +93,7 @@ class ListRoutesTest {
                 "values=yes | must be true or false, got \"yes\"",
                 "limt=5 | \"limt\" is not known here; valid parameters: r, timeoutMs, watch, prefix,",
                 "timeoutMs=0 | \"timeoutMs\" must be between 1 and",
-                "after=a&after=b | given more than once",
+                "after=a&after=b | specified more than once",
             })
     void a_bad_parameter_is_refused_with_what_was_expected(String query, String detail) {
         RawHttp.Answer answer = api.send("GET", "/kv?" + query);

@@ -251,7 +251,7 @@ class WatchRoutesTest {
                 EventSource c = watch(WATCH)) {
             assertThat(new int[] {a.head().status(), b.head().status(), c.head().status()})
                     .containsOnly(200);
-            assertRefused(api.send("GET", WATCH), 503, "raise limits.connections");
+            assertRefused(api.send("GET", WATCH), 503, "increase limits.connections");
             assertThat(counted()).isEqualTo(3);
         }
     }
@@ -280,7 +280,7 @@ class WatchRoutesTest {
             assertThat(last.name()).isEqualTo("error");
             assertThat(last.data().getString("code")).isEqualTo("unauthenticated");
             assertThat(stream.next()).isNull();
-            assertRefused(wait.read(), 401, "is revoked");
+            assertRefused(wait.read(), 401, "has been revoked");
         }
     }
 

@@ -98,7 +98,7 @@ class ArrivalNodesTest extends NodesTest {
         assertThatThrownBy(() -> nodes.add("node3"))
                 .hasMessageContaining("n=3,vnodes=150")
                 .hasMessageContaining("n=1,vnodes=150")
-                .hasMessageContaining("node3 with --n 3");
+                .hasMessageContaining("node3 with \"--n 3");
         assertThat(members("node1")).containsExactly("node1", "node2");
 
         nodes.with().start("node3");
@@ -110,7 +110,7 @@ class ArrivalNodesTest extends NodesTest {
     void a_new_node_without_n_does_not_take_that_of_a_cluster_whose_quorums_are_no_majorities() {
         nodes.with("quorum.n=2", "quorum.w=1").start(2);
         nodes.with();
-        assertThatThrownBy(() -> nodes.add("node3")).hasMessageContaining("node3 with --n 2");
+        assertThatThrownBy(() -> nodes.add("node3")).hasMessageContaining("node3 with \"--n 2");
     }
 
     @Test
