@@ -114,7 +114,7 @@ class KeyExpiryTest {
                 "'' | {'value':'a','ttl':-1.5} | must be a duration like",
                 "'' | {'value':'a','ttl':null,'ttl':1} | duplicate field",
                 "'' | {'value':'a','tll':null} | unknown field",
-                "'' | {'value':null,'valueBase64':'YQ=='} | found both",
+                "'' | {'value':null,'valueBase64':'YQ=='} | got both",
                 "'' | {'value':'a','expires':1924373730} | must be a string",
                 "'' | {'value':'a','expires':'soon'} | must be a timestamp like 2030",
             })
