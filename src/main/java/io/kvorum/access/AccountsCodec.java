@@ -68,7 +68,8 @@ public final class AccountsCodec {
         JsonNode root = tree(text);
         if (!root.path("accounts").isArray() || root.size() != 1) {
             throw new IllegalArgumentException(
-                    "it must contain only {\"accounts\": […]}; kvorum token create writes such a file");
+                    "expected a JSON object of the form {\"accounts\": […]}. Run \"kvorum token create\" to generate"
+                            + " the file");
         }
         List<Account> accounts = new ArrayList<>();
         for (JsonNode json : root.get("accounts")) {
@@ -76,7 +77,7 @@ public final class AccountsCodec {
                 accounts.add(account(json));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "its account number " + (accounts.size() + 1) + " is malformed: " + e.getMessage(), e);
+                        "account number " + (accounts.size() + 1) + " is malformed; " + e.getMessage(), e);
             }
         }
         return new Accounts(accounts);
@@ -90,14 +91,14 @@ public final class AccountsCodec {
                     ? ""
                     : " at line " + e.getLocation().getLineNr() + ", column "
                             + e.getLocation().getColumnNr();
-            throw new IllegalArgumentException("its JSON is malformed or has a duplicate field" + where);
+            throw new IllegalArgumentException("malformed JSON or a duplicate field" + where);
         }
     }
 
     private static Account account(JsonNode json) {
         if (!json.isObject() || !json.properties().stream().allMatch(member -> MEMBERS.contains(member.getKey()))) {
             throw new IllegalArgumentException(
-                    "it must be an object with only these fields: " + String.join(", ", MEMBERS));
+                    "expected an object with no fields other than " + String.join(", ", MEMBERS));
         }
         if (json.has("revoked") && !json.get("revoked").isBoolean()) {
             throw new IllegalArgumentException("\"revoked\" must be true or false");
@@ -125,7 +126,8 @@ public final class AccountsCodec {
         json.forEach(word -> words.add(word.asText()));
         if (!json.isArray() || !words.stream().allMatch(Rights::isOne)) {
             throw new IllegalArgumentException(
-                    "\"rights\" must be an array of read:PREFIX, write:PREFIX, monitor and admin, in lower case");
+                    "\"rights\" must be an array that contains only read:PREFIX, write:PREFIX, monitor or admin (in"
+                            + " lower case)");
         }
         return Rights.of(words);
     }

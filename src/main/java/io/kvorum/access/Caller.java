@@ -62,9 +62,9 @@ public record Caller(Kind kind, String name, Rights rights) {
                         || WriteRequest.needsRounds(options))) {
             throw lacks(
                     Rights.READ,
-                    " for this key. A write needs it if the response could reveal stored data: an add, a"
-                            + " take, a conditional write, a write that returns the body, or any write when"
-                            + " siblings are kept");
+                    " for this key. Writes also require read permission if the response could reveal stored data. This"
+                            + " applies to add, take, conditional writes, writes that return the value, and all writes"
+                            + " with conflicts=siblings");
         }
     }
 
@@ -79,16 +79,17 @@ public record Caller(Kind kind, String name, Rights rights) {
     public List<String> listable(String prefix) {
         List<String> readable = rights.readableUnder(prefix);
         if (readable.isEmpty()) {
-            throw lacks(Rights.READ, " for the keys in this list; " + reach(Rights.READ, rights.read()));
+            throw lacks(Rights.READ, " for the keys being listed; " + reach(Rights.READ, rights.read()));
         }
         return readable;
     }
 
     private static String reach(String right, List<String> prefixes) {
         return prefixes.isEmpty()
-                ? "it may not " + right + " any key"
+                ? "the account cannot " + right + " any keys"
                 : prefixes.stream()
-                        .collect(Collectors.joining("\" or \"", "it may " + right + " keys that begin with \"", "\""));
+                        .collect(Collectors.joining(
+                                "\" or \"", "it can only " + right + " keys that begin with \"", "\""));
     }
 
     /**

@@ -23,7 +23,7 @@ public final class ClusterSecret {
             mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(text.getBytes(UTF_8), ALGORITHM));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every Java has " + ALGORITHM, e);
+            throw new IllegalStateException("This JVM does not support " + ALGORITHM, e);
         }
     }
 
@@ -38,8 +38,8 @@ public final class ClusterSecret {
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
         if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < LEAST_LENGTH)) {
-            throw new IllegalArgumentException("it must contain one or more secrets, one per line, each of at least "
-                    + LEAST_LENGTH + " characters; generate one with openssl rand -hex 32");
+            throw new IllegalArgumentException("it must contain one or more secrets, one per line, each at least "
+                    + LEAST_LENGTH + " characters long. Generate a secret with \"openssl rand -hex 32\"");
         }
         return lines.stream().map(ClusterSecret::new).toList();
     }

@@ -13,21 +13,21 @@ public record AccessConfig(
         String accountsFile, String clusterSecretFile, boolean required, boolean refuseOpen, boolean bus) {
     /** What to tell the operator of a node that lets everybody in. */
     public static final String HOW_TO_CLOSE =
-            "To require authentication, run `kvorum token create admin --all --file accounts.json`, then"
-                    + " `kvorum server --set access.accountsFile=accounts.json` with your other flags.";
+            "To require authentication, run \"kvorum token create admin --all --file accounts.json\", then add \"--set"
+                    + " access.accountsFile=accounts.json\" to \"kvorum server\".";
 
     static final ConfigField<String> ACCOUNTS_FILE = FileType.field(
-            "access.accountsFile", "The accounts file written by kvorum token. Changes apply within two seconds.");
+            "access.accountsFile", "The accounts file written by \"kvorum token\". Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "File with a secret of at least 32 characters, the same on all members, that authenticates"
-                    + " nodes without certificates. Additional lines are also accepted as secrets.");
+            "File with a shared secret (at least 32 characters) that lets nodes authenticate each other without"
+                    + " certificates. Secrets on additional lines are also accepted.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),
             true,
-            "Whether to reject anonymous requests once an account exists, and node calls without the"
-                    + " cluster secret. Set to false to migrate a running cluster.");
+            "Whether to enforce authentication once accounts or a cluster secret are configured. Set to false while"
+                    + " introducing authentication on a running cluster.");
     static final ConfigField<Boolean> REFUSE_OPEN = ConfigField.of(
             "access.refuseOpen",
             new BooleanType(),

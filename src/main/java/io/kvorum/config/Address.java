@@ -37,7 +37,7 @@ public record Address(String host, int port) {
             throw new IllegalArgumentException(ConfigType.show(host) + " is not a host name or an IP address");
         }
         if (port < 0 || port > 65535) {
-            throw new IllegalArgumentException("port " + port + " is not in the range 0..65535");
+            throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
         }
     }
 
@@ -59,7 +59,7 @@ public record Address(String host, int port) {
         }
         String port = text.substring(colon + 1);
         if (!PORT.matcher(port).matches()) {
-            throw new IllegalArgumentException(ConfigType.show(port) + " is not a port");
+            throw new IllegalArgumentException(ConfigType.show(port) + " is not a port number");
         }
         String host = text.substring(0, colon);
         if (host.isEmpty()) {
@@ -67,7 +67,7 @@ public record Address(String host, int port) {
         } else if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
             if (!host.contains(":")) {
-                throw new IllegalArgumentException("brackets are for IPv6 addresses");
+                throw new IllegalArgumentException("brackets are allowed only around IPv6 addresses");
             }
         } else if (host.contains(":")) {
             throw new IllegalArgumentException("an IPv6 address needs brackets, as in [::1]:8080");

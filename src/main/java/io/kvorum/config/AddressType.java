@@ -9,7 +9,7 @@ import io.vertx.core.json.JsonObject;
  * at all.
  */
 final class AddressType extends ConfigType<String> {
-    static final String RANGE = "host:port with a port of 1..65535, not a wildcard";
+    static final String RANGE = "host:port (port 1..65535, host not a wildcard)";
 
     @Override
     String fromJson(JsonNode json, Complaint complaint) {
@@ -76,7 +76,7 @@ final class AddressType extends ConfigType<String> {
 
     @Override
     String expected() {
-        return RANGE + ", or unset";
+        return RANGE + " or null";
     }
 
     @Override

@@ -8,7 +8,7 @@ final class BooleanType extends ConfigType<Boolean> {
     @Override
     Boolean fromJson(JsonNode json, Complaint complaint) {
         if (!json.isBoolean()) {
-            complaint.add("", show(json), expected() + ", without quotes");
+            complaint.add("", show(json), expected() + " (without quotes)");
         }
         return json.booleanValue();
     }

@@ -12,8 +12,8 @@ public record ClockConfig(long maxSkewMs) {
             10_000,
             1,
             86_400_000,
-            "Maximum clock difference between nodes. A node that differs from most members by more uses"
-                    + " their time and purges nothing.");
+            "Maximum clock difference between nodes. Beyond this, a node uses the majority's time and stops purging"
+                    + " deleted data.");
 
     static ClockConfig from(Settings settings) {
         return new ClockConfig(settings.get(MAX_SKEW));

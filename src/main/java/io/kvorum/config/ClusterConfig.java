@@ -13,7 +13,7 @@ import java.util.Objects;
  * @param peers default [], at most 255, with unique ids and addresses; the other members. A {@link KvorumConfig} leaves
  *     this node out when it stands among them at its own address; unmodifiable
  * @param vnodes default 150, 1..4096; the same on every member
- * @param join default none, host:port with a port of 1..65535, not a wildcard; null when the node asks nobody to take
+ * @param join default none, host:port (port 1..65535, host not a wildcard); null when the node asks nobody to take
  *     it in
  * @param maxLevel default none, 1..6; null when nothing holds the cluster back
  * @param founders default majority, one of majority, all
@@ -24,15 +24,14 @@ public record ClusterConfig(
             "cluster.name",
             NodeConfig.NAME_TYPE,
             "kvorum",
-            "The cluster's name, the same on every member. Requests from a cluster with another name are"
-                    + " rejected.");
+            "The cluster name. Must match on all members; requests from other clusters are rejected.");
 
     static final ConfigField<List<Member>> PEERS = ConfigField.of(
                     "cluster.peers",
                     new PeersType(),
                     List.<Member>of(),
-                    "The other members. The list may include this node at its own address, so all nodes"
-                            + " can share it. As a flag or variable: id=host:port,id=host:port.")
+                    "The other members. May include this node, so that all nodes can share one list. Flag and"
+                            + " environment variable format: id=host:port,id=host:port.")
             .flag("--peers");
 
     static final ConfigField<Long> VNODES = ConfigField.integer(
@@ -41,13 +40,13 @@ public record ClusterConfig(
             150,
             1,
             4096,
-            "Ring tokens per node; more tokens spread keys more evenly. The same on every member.");
+            "Ring tokens per node; more tokens spread keys more evenly. Must match on all members.");
 
     static final ConfigField<String> JOIN = ConfigField.of(
                     "cluster.join",
                     new AddressType(),
                     (String) null,
-                    "Address of an existing member through which this node joins and gets the member" + " list.")
+                    "Address of an existing member to contact when joining the cluster.")
             .flag("--join");
 
     static final ConfigField<Long> MAX_LEVEL = ConfigField.of(
@@ -55,16 +54,15 @@ public record ClusterConfig(
             new OptionalType<>(new IntegerType(
                     1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
-            "Caps the cluster at this level of the disk and wire formats, so that an upgrade can be"
-                    + " rolled back. See operate/upgrade.md in the manual.");
+            "Highest protocol and file format level the cluster may use. Set it to keep an upgrade reversible. See"
+                    + " operate/upgrade.md in the manual.");
 
     static final ConfigField<Founders> FOUNDERS = ConfigField.of(
             "cluster.founders",
             new ChoiceType<>(Founders.class),
             Founders.MAJORITY,
-            "How many nodes in cluster.peers must be up to create a new cluster. Use all if the list"
-                    + " grows with the cluster, or new nodes may create a second cluster while the members are"
-                    + " down.");
+            "How many nodes in cluster.peers must be up to create a new cluster. Use \"all\" if you add nodes to that"
+                    + " list later; otherwise they could form a second cluster during an outage.");
 
     public ClusterConfig {
         Objects.requireNonNull(name, "name");

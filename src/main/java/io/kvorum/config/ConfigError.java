@@ -9,9 +9,16 @@ import java.util.Objects;
  *     unusable
  * @param source where it was said: file with line and column, environment variable, flag or default
  * @param found what was there
- * @param expected what would have been right
+ * @param expected what would have been right; a hint or a reason may follow after a semicolon
  */
 public record ConfigError(String path, String source, String found, String expected) {
+    static final String MISSING = "nothing";
+    static final String UNKNOWN_KEY = "an unknown key";
+    static final String UNKNOWN_SETTING = "an unknown setting";
+    static final String DUPLICATE_KEY = "a duplicate key";
+    static final String TOO_MANY = "stopped after " + ConfigLoader.MAX_ERRORS + " errors";
+    static final String DEFAULT_SOURCE = "default";
+
     public ConfigError {
         Objects.requireNonNull(path, "path");
         Objects.requireNonNull(source, "source");
@@ -19,10 +26,25 @@ public record ConfigError(String path, String source, String found, String expec
         Objects.requireNonNull(expected, "expected");
     }
 
-    /** All four on one line, the source first, as compilers do and editors understand. */
+    /** One line, the source first, as compilers do and editors understand. */
     @Override
     public String toString() {
-        String place = path.isEmpty() ? source : source + ": " + path;
-        return place + ": found " + found + ", expected " + expected;
+        return source.equals(DEFAULT_SOURCE) ? problem(found + " (the default)") : source + ": " + problem(found);
+    }
+
+    private String problem(String got) {
+        int end = expected.indexOf("; ");
+        String wanted = end < 0 ? expected : expected.substring(0, end);
+        String hint = expected.substring(wanted.length());
+        return switch (found) {
+            case MISSING -> path + " is missing (expected " + wanted + ")" + hint;
+            case UNKNOWN_KEY, UNKNOWN_SETTING -> "unknown setting " + path + " (expected " + wanted + ")" + hint;
+            case DUPLICATE_KEY -> path + " is set more than once";
+            case TOO_MANY -> found + hint;
+            default ->
+                path.isEmpty()
+                        ? found + "; expected " + expected
+                        : path + " must be " + wanted + ", got " + got + hint;
+        };
     }
 }

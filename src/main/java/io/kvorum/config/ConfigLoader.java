@@ -98,7 +98,7 @@ public final class ConfigLoader {
         QuorumConfig.derive(settings);
         if (isHopeless()) {
             errors.add(new ConfigError(
-                    "", "all sources", MAX_ERRORS + " errors", "fewer; fix these errors to see the rest"));
+                    "", "all sources", ConfigError.TOO_MANY, "fewer errors; fix them to see any others"));
         } else {
             ConfigRules.checkTogether(settings, errors);
         }
@@ -128,7 +128,8 @@ public final class ConfigLoader {
         String name = file.toString();
         try {
             if (Files.size(file) > MAX_FILE_BYTES) {
-                fileIsUnusable(name, Files.size(file) + " bytes", "at most " + MAX_FILE_BYTES + " bytes");
+                String found = "the file size is " + Files.size(file) + " bytes";
+                fileIsUnusable(name, found, "at most " + MAX_FILE_BYTES + " bytes");
                 return;
             }
             JsonDocument document = JsonDocument.parse(Files.readAllBytes(file), name, errors);
@@ -139,7 +140,7 @@ public final class ConfigLoader {
             }
         } catch (IOException e) {
             boolean missing = !Files.exists(file);
-            String found = missing ? "no such file" : "an unreadable file (" + e.getMessage() + ")";
+            String found = missing ? "no such file" : "cannot read the file (" + e.getMessage() + ")";
             fileIsUnusable(name, found, "a readable JSON file");
         }
     }
@@ -157,7 +158,8 @@ public final class ConfigLoader {
     private void readTree(JsonDocument document, Settings.Source source) {
         JsonNode root = document.root();
         if (!root.isObject()) {
-            errors.add(new ConfigError("", source.at(""), ConfigType.show(root), "a JSON object"));
+            String found = "the top-level value is " + ConfigType.show(root);
+            errors.add(new ConfigError("", source.at(""), found, "a JSON object"));
             spoil(ConfigFields.all(), source);
             return;
         }
@@ -172,7 +174,7 @@ public final class ConfigLoader {
             } else if (!key.equals(SCHEMA_KEY)) {
                 readKey("", key, value, source);
             } else if (!value.isTextual()) {
-                errors.add(new ConfigError(key, source.at(key), ConfigType.show(value), "a string, which is ignored"));
+                errors.add(new ConfigError(key, source.at(key), ConfigType.show(value), "a string"));
             }
         }
     }
@@ -200,7 +202,7 @@ public final class ConfigLoader {
         }
         String path = section.isEmpty() ? JsonDocument.printable(key) : section + "." + JsonDocument.printable(key);
         String expected = ConfigFields.expectedInstead(section, key);
-        errors.add(new ConfigError(path, source.at(path), "an unknown key", expected));
+        errors.add(new ConfigError(path, source.at(path), ConfigError.UNKNOWN_KEY, expected));
     }
 
     private void readEnvironment(Map<String, String> environment) {
@@ -221,9 +223,11 @@ public final class ConfigLoader {
     }
 
     private void unknownVariable(String name, String source) {
-        String expected = "the name of a setting after " + ENV_PREFIX + "; unset it if it is not meant for the node"
-                + ConfigFields.suggestEnv(name);
-        errors.add(new ConfigError("", source, "an unknown variable", expected));
+        String near = ConfigFields.suggestEnv(name);
+        String expected = ENV_PREFIX + " followed by the name of a setting"
+                + (near.isEmpty() ? "; unset" : near + " Unset")
+                + " the variable if it is not meant for the node";
+        errors.add(new ConfigError("", source, "unknown variable", expected));
     }
 
     private void readFlags(Map<String, String> flags) {
@@ -232,9 +236,9 @@ public final class ConfigLoader {
     }
 
     private void unknownFlag(String path) {
-        String expected = "the dotted path of a setting" + ConfigFields.suggestPath(path);
+        String expected = "a name such as quorum.timeoutMs" + ConfigFields.suggestPath(path);
         String shown = JsonDocument.printable(path);
-        errors.add(new ConfigError(shown, "flag --set " + shown, "an unknown setting", expected));
+        errors.add(new ConfigError(shown, "flag --set " + shown, ConfigError.UNKNOWN_SETTING, expected));
     }
 
     private <T> void setText(ConfigField<T> field, String text, String source) {

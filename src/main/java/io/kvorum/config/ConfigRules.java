@@ -22,10 +22,10 @@ final class ConfigRules {
                     1,
                     QuorumConfig.MAX_TIMEOUT,
                     1,
-                    "a pending request would otherwise be cut off"),
+                    "pending requests would otherwise be cut off"),
             atLeast(LimitsConfig.URI, 3, LimitsConfig.KEY, 512, "percent-encoding can triple a key's length"),
-            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "one record must fit into a batch"),
-            atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a segment must hold a full batch"),
+            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "a batch must fit the largest record"),
+            atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a log segment must hold a full batch"),
             new Rule(
                     ConfigRules::outlivesWhatIsUnderWay,
                     List.of(TombstonesConfig.KEEP, QuorumConfig.MAX_TIMEOUT, ClockConfig.MAX_SKEW)),
@@ -85,7 +85,7 @@ final class ConfigRules {
                 (settings, errors) -> {
                     long max = settings.get(limit);
                     if (settings.get(field) > max) {
-                        report(settings, errors, field, "at most " + limit + ", which is " + max + by(settings, limit));
+                        report(settings, errors, field, "at most " + limit + "; " + stated(settings, limit));
                     }
                 },
                 List.of(field, limit));
@@ -98,7 +98,8 @@ final class ConfigRules {
                     if (settings.get(field) < min) {
                         String product = factor == 1 ? base.path() : factor + " x " + base;
                         String formula = more == 0 ? product : product + " + " + more;
-                        String expected = "at least " + min + " = " + formula + by(settings, base) + ": " + why;
+                        String expected = "at least " + min + "; the minimum is " + formula + ", because " + why + ". "
+                                + stated(settings, base);
                         report(settings, errors, field, expected);
                     }
                 },
@@ -110,9 +111,10 @@ final class ConfigRules {
         return new Rule(
                 (settings, errors) -> {
                     if (settings.get(field) == null && !Objects.equals(settings.get(other), other.defaultValue())) {
-                        String expected = field.range() + ", because " + other + " is set" + by(settings, other);
+                        String expected =
+                                field.range() + "; it is required because " + other + " is set" + by(settings, other);
                         errors.add(new ConfigError(
-                                field.path(), settings.source(field, field.path()), "nothing", expected));
+                                field.path(), settings.source(field, field.path()), ConfigError.MISSING, expected));
                     }
                 },
                 List.of(field, other));
@@ -120,6 +122,10 @@ final class ConfigRules {
 
     private static String by(Settings settings, ConfigField<?> field) {
         return " (" + settings.source(field, field.path()) + ")";
+    }
+
+    private static String stated(Settings settings, ConfigField<Long> field) {
+        return field + " is " + settings.get(field) + by(settings, field);
     }
 
     private static void report(Settings settings, List<ConfigError> errors, ConfigField<Long> field, String expected) {
@@ -133,9 +139,9 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever), or at least " + min + " seconds = 16 x " + QuorumConfig.MAX_TIMEOUT
-                    + by(settings, QuorumConfig.MAX_TIMEOUT) + " + 4 x " + ClockConfig.MAX_SKEW
-                    + by(settings, ClockConfig.MAX_SKEW) + ": older values may be in flight for that long";
+            String expected = "0 (keep forever) or at least " + min + "; the minimum is 16 x " + QuorumConfig.MAX_TIMEOUT
+                    + " + 4 x " + ClockConfig.MAX_SKEW + ", because older writes may be in flight for that long. "
+                    + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
         }
     }
@@ -150,8 +156,8 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String expected = "another member's id, or this node's own address (http.advertised) in the same"
-                        + " entry: this node is " + own + by(settings, NodeConfig.ID);
+                String expected = "another member's id; this node is " + own + by(settings, NodeConfig.ID)
+                        + ", and can be listed only with its own address (http.advertised)";
                 errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
@@ -168,7 +174,7 @@ final class ConfigRules {
 
     private static void reportOwnAddress(
             String text, String path, ConfigField<?> field, Settings settings, List<ConfigError> errors) {
-        String expected = "another node's address, not this node's own";
+        String expected = "another node's address; that address is this node's own";
         errors.add(new ConfigError(path, settings.source(field, path), ConfigType.show(text), expected));
     }
 
@@ -178,7 +184,8 @@ final class ConfigRules {
 
     private static void listensToOthers(Settings settings, List<ConfigError> errors) {
         if (settings.intOf(HttpConfig.PORT) == HttpConfig.NO_PORT && !isAlone(settings)) {
-            report(settings, errors, HttpConfig.PORT, "0..65535: other members must reach this node");
+            String expected = "between 0 and 65535; -1 disables the port, but other members must reach this node";
+            report(settings, errors, HttpConfig.PORT, expected);
         }
     }
 
@@ -186,9 +193,9 @@ final class ConfigRules {
         String host = settings.get(HttpConfig.HOST);
         if (!isAlone(settings) && Address.isWildcard(host) && settings.get(HttpConfig.ADVERTISED) == null) {
             String path = HttpConfig.ADVERTISED.path();
-            String expected = "the host:port where the other members reach this node, because it listens on " + host
-                    + by(settings, HttpConfig.HOST);
-            errors.add(new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), "nothing", expected));
+            String expected = "the host:port at which other members can reach this node; it is required because the"
+                    + " node listens on " + host + by(settings, HttpConfig.HOST);
+            errors.add(new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), ConfigError.MISSING, expected));
         }
     }
 }

@@ -34,11 +34,12 @@ final class ConfigWarnings {
         }
         if (!config.access().required()) {
             warnings.add("access.required is false: anonymous requests can still read and change everything. Remove"
-                    + " the setting once kvorum_access_anonymous_total stops growing.");
+                    + " the setting once the metric kvorum_access_anonymous_total stops growing.");
         }
         if (!config.tls().isOn() && config.tls().certificateFile() != null) {
             warnings.add(
-                    "tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set it to optional or required.");
+                    "tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set tls.mode to"
+                            + " \"optional\" or \"required\".");
         }
     }
 
@@ -49,14 +50,14 @@ final class ConfigWarnings {
 
         if (Address.isWildcard(http.host()) && http.advertised() == null) {
             warnings.add("http.host is " + http.host()
-                    + " and http.advertised is not set: a joining node could not connect back to this one. Set"
+                    + " and http.advertised is not set: joining nodes will not be able to connect to this node. Set"
                     + " http.advertised to a host:port that other nodes can reach.");
         }
         if (http.idleTimeoutMs() <= POOLED_MILLIS) {
             warnings.add("http.idleTimeoutMs is " + http.idleTimeoutMs()
-                    + ": clients and nodes keep idle connections for " + POOLED_MILLIS
-                    + " ms, and a write sent while this node closes one has an unknown outcome. Set a longer"
-                    + " timeout than that.");
+                    + ", but clients and peers keep idle connections for " + POOLED_MILLIS
+                    + " ms. A write sent just as this node closes the connection has an unknown outcome. Increase"
+                    + " http.idleTimeoutMs above " + POOLED_MILLIS + ".");
         }
         if (http.port() == 0 && http.advertised() == null && !cluster.peers().isEmpty()) {
             warnings.add("http.port is 0: the port changes at each start, so peers cannot find this node. Set"
@@ -67,21 +68,21 @@ final class ConfigWarnings {
     static List<String> ofReplicas(QuorumConfig quorum, ClusterConfig cluster) {
         List<String> warnings = new ArrayList<>();
         if (!quorum.strict()) {
-            warnings.add("quorum.w " + quorum.w() + " + quorum.r " + quorum.r() + " is not above quorum.n " + quorum.n()
-                    + ": a read may miss a write that was acknowledged before it. Raise w or r.");
+            warnings.add("quorum.w (" + quorum.w() + ") + quorum.r (" + quorum.r() + ") is not greater than quorum.n ("
+                    + quorum.n() + "): a read may miss an acknowledged write. Increase w or r.");
         }
         if (quorum.n() == 1 && (!cluster.peers().isEmpty() || cluster.join() != null)) {
             warnings.add("quorum.n is 1 although there are other members: each key has one copy, which is"
-                    + " lost if its node's disk fails. Run kvorum cluster set --n 3, and remove quorum.n"
+                    + " lost if its node's disk fails. Run \"kvorum cluster set --n 3\", and remove quorum.n"
                     + " from the configuration.");
         }
         int members = cluster.peers().size() + 1;
         // Who joins learns the members later, so nothing can be said yet.
         if (members < quorum.n() && cluster.join() == null) {
             String reach = Math.max(quorum.w(), quorum.r()) > members
-                    ? "requests that need more replicas than that fail until nodes join."
-                    : "each key has fewer than quorum.n copies until nodes join.";
-            warnings.add("quorum.n is " + quorum.n() + " but " + members
+                    ? "requests that need more replicas will fail until more nodes join."
+                    : "each key has fewer than quorum.n copies until more nodes join.";
+            warnings.add("quorum.n is " + quorum.n() + ", but only " + members
                     + (members == 1 ? " member is" : " members are") + " configured: " + reach);
         }
         return List.copyOf(warnings);
@@ -89,17 +90,17 @@ final class ConfigWarnings {
 
     private static void timeouts(QuorumConfig quorum, List<String> warnings) {
         if (quorum.peerTimeoutMs() > quorum.timeoutMs()) {
-            warnings.add("quorum.peerTimeoutMs " + quorum.peerTimeoutMs() + " is above quorum.timeoutMs "
-                    + quorum.timeoutMs() + ": a request's deadline passes before a slow peer counts as failed.");
+            warnings.add("quorum.peerTimeoutMs (" + quorum.peerTimeoutMs() + ") is greater than quorum.timeoutMs ("
+                    + quorum.timeoutMs() + "): requests will time out before a slow peer is considered failed.");
         }
     }
 
     private static void durability(WalConfig wal, List<String> warnings) {
         if (wal.fsync() == FsyncPolicy.INTERVAL) {
-            warnings.add("wal.fsync is interval: a crash of the machine may lose the writes acknowledged in the last "
+            warnings.add("wal.fsync is interval: a machine crash may lose the writes acknowledged in the last "
                     + wal.fsyncIntervalMs() + " ms.");
         } else if (wal.fsync() == FsyncPolicy.NEVER) {
-            warnings.add("wal.fsync is never: a crash of the machine may lose any number of acknowledged writes.");
+            warnings.add("wal.fsync is never: a machine crash may lose any number of acknowledged writes.");
         }
     }
 }

@@ -6,11 +6,11 @@ import java.util.Objects;
 /**
  * Where the node listens and what it tells others about it.
  *
- * @param host default 127.0.0.1, a host name, an IPv4 or an IPv6 address without brackets; without accounts
+ * @param host default 127.0.0.1, a host name or IP address (IPv6 without brackets); without accounts
  *     anything but loopback is a decision
  * @param port default 8080, -1..65535; 0 takes any free port, {@link #NO_PORT} none at all
- * @param advertised default localhost:port on 127.0.0.1, else host:port, host:port with a port of 1..65535, not a
- *     wildcard; null when it follows host and port
+ * @param advertised default localhost:port on 127.0.0.1, else host:port, host:port (port 1..65535, host not a
+ *     wildcard); null when it follows host and port
  * @param idleTimeoutMs ms, default 60000, 100..3600000; longer than {@code quorum.maxTimeoutMs}
  * @param transport default auto, one of auto, io_uring, epoll, jdk; how sockets are waited for and written to
  * @param hosts default [], at most 100, each a host name without a port; empty for any
@@ -34,7 +34,7 @@ public record HttpConfig(
     static final ConfigField<String> HOST = ConfigField.of(
                     "http.host",
                     new TextType(
-                            "a host name, an IPv4 or an IPv6 address without brackets",
+                            "a host name or IP address (IPv6 without brackets)",
                             "^([0-9A-Fa-f:.]{2,45}|" + Address.HOST_PATTERN + ")$",
                             Address::isHost),
                     Address.LOOPBACK,
@@ -47,15 +47,16 @@ public record HttpConfig(
                     DEFAULT_PORT,
                     NO_PORT,
                     65535,
-                    "The port to listen on; 0 picks a free port. -1 opens none, for an embedded node"
-                            + " that has no peers and uses only the event bus.")
+                    "The port to listen on; 0 picks a free port. Use -1 to disable HTTP on an embedded node that has"
+                            + " no peers.")
             .flag("--addr");
 
     static final ConfigField<String> ADVERTISED = ConfigField.of(
                     "http.advertised",
                     new AddressType(),
                     (String) null,
-                    "Where peers and clients reach this node. Needed when http.host is a wildcard and there are peers.")
+                    "The address at which peers and clients reach this node. Required in a cluster if http.host is a"
+                            + " wildcard.")
             .derived("localhost:port on 127.0.0.1, else host:port");
 
     static final ConfigField<Long> IDLE_TIMEOUT = ConfigField.integer(
@@ -71,15 +72,15 @@ public record HttpConfig(
             "http.transport",
             new ChoiceType<>(SocketTransport.class),
             SocketTransport.AUTO,
-            "The I/O interface for sockets, and with io_uring also for the write-ahead log. auto tries io_uring,"
-                    + " then epoll, then the JDK's. An embedding application chooses its own.");
+            "Socket I/O implementation; \"auto\" tries io_uring, then epoll, then Java NIO. The write-ahead log also"
+                    + " uses io_uring if selected. Embedded nodes use the application's transport.");
 
     static final ConfigField<List<String>> HOSTS = ConfigField.of(
             "http.hosts",
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
-            "Allowed host names, against DNS rebinding; empty allows any, except for the console of a node"
-                    + " without accounts. IP addresses, localhost and the host of http.advertised are always allowed.");
+            "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host are"
+                    + " always allowed. If empty, any host is allowed, except on a console without authentication.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

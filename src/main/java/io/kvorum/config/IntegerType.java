@@ -67,7 +67,7 @@ final class IntegerType extends ConfigType<Long> {
 
     @Override
     String expected() {
-        return "an integer " + range();
+        return "an integer between " + min + " and " + max;
     }
 
     @Override

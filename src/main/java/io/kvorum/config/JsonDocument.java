@@ -57,7 +57,7 @@ final class JsonDocument {
             document.read(parser);
             // The parser reads overlong forms, and takes some wrong bytes in a name for a name that it has seen.
             if (errors.size() == before && !Utf8.isValid(text)) {
-                document.broken(null, "it is not valid UTF-8");
+                document.broken(null, "the file is not valid UTF-8");
             }
         } catch (JsonProcessingException e) {
             document.broken(
@@ -92,12 +92,12 @@ final class JsonDocument {
 
     private void read(JsonParser parser) throws IOException {
         if (parser.nextToken() == null) {
-            errors.add(new ConfigError("", name, "an empty file", "a JSON object"));
+            errors.add(new ConfigError("", name, "the file is empty", "a JSON object"));
             return;
         }
         JsonNode tree = value(parser, "");
         if (parser.nextToken() != null) {
-            broken(parser.currentTokenLocation(), "more text after the end of the JSON value");
+            broken(parser.currentTokenLocation(), "unexpected text after the end of the JSON value");
             return;
         }
         root = tree;
@@ -122,7 +122,7 @@ final class JsonDocument {
         try {
             return MAPPER.readTree(parser);
         } catch (NumberFormatException e) {
-            throw new JsonParseException(parser, "a number out of range", parser.currentTokenLocation());
+            throw new JsonParseException(parser, "a number is out of range", parser.currentTokenLocation());
         }
     }
 
@@ -134,7 +134,7 @@ final class JsonDocument {
             boolean duplicate = object.has(key);
             if (duplicate && errors.size() < ConfigLoader.MAX_ERRORS) {
                 String source = at(parser.currentTokenLocation());
-                errors.add(new ConfigError(child, source, "a duplicate key", "every key once"));
+                errors.add(new ConfigError(child, source, ConfigError.DUPLICATE_KEY, "every key once"));
             }
             parser.nextToken();
             JsonNode value = value(parser, child);

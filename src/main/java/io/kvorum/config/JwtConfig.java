@@ -32,8 +32,8 @@ public record JwtConfig(String keysFile, String issuer, String audience, String 
             "jwt.rightsClaim",
             TEXT,
             "kvorum",
-            "The claim that lists permissions, such as read:shop/ and monitor. Dots select nested"
-                    + " fields, whose names may also contain dots.");
+            "The claim that lists permissions, such as read:shop/ and monitor. Use dots for nested claims; names"
+                    + " containing dots also work.");
 
     static final JwtConfig DEFAULT = new JwtConfig(
             KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());

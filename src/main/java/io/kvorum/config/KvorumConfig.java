@@ -50,15 +50,15 @@ public record KvorumConfig(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
             ConflictPolicy.LWW,
-            "Conflict resolution: the last write wins, or concurrent writes are kept as siblings until a"
-                    + " write supersedes them. The same on every member.");
+            "How concurrent writes are resolved: \"lww\" keeps the last write, \"siblings\" keeps all until a write"
+                    + " supersedes them. Must match on all members.");
 
     static final ConfigField<RepairMode> REPAIR = ConfigField.of(
             "repair",
             new ChoiceType<>(RepairMode.class),
             RepairMode.ASYNC,
-            "Read repair: whether a read that finds stale replicas responds at once, or after W replicas"
-                    + " have the merged value.");
+            "Read repair mode: \"async\" responds immediately, \"blocking\" waits until W replicas have the repaired"
+                    + " value.");
 
     /**
      * @throws ConfigException when any rule is broken; it carries all of them

@@ -33,7 +33,7 @@ public final class Libraries {
     private static void require(String part, String artifact) {
         if (!LACKING.isEmpty()) {
             throw new IllegalStateException(part + " of io.kvorum:kvorum needs " + String.join(" and ", LACKING)
-                    + ", which this application lacks. Depend on io.kvorum:" + artifact
+                    + ", which this application does not provide. Depend on io.kvorum:" + artifact
                     + " instead, which does not conflict with other libraries.");
         }
     }

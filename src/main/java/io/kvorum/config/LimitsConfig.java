@@ -49,7 +49,7 @@ public record LimitsConfig(
     private static final int ENVELOPE = 64 * 1024;
 
     static final ConfigField<Long> KEY =
-            ConfigField.integer("limits.keyBytes", BYTES, 1024, 1, LONGEST_KEY, "Maximum key size, in UTF-8.");
+            ConfigField.integer("limits.keyBytes", BYTES, 1024, 1, LONGEST_KEY, "Maximum key size (UTF-8 encoded).");
 
     static final ConfigField<Long> VALUE =
             ConfigField.integer("limits.valueBytes", BYTES, 1_048_576, 1, LONGEST_VALUE, "Maximum value size.");
@@ -83,8 +83,8 @@ public record LimitsConfig(
             20_000,
             1,
             1_000_000,
-            "Maximum open connections; beyond this, only other nodes and probes are served. The open"
-                    + " file limit may lower it.");
+            "Maximum open connections, capped by the open file limit. Beyond this, only peers and health probes are"
+                    + " served.");
 
     static final ConfigField<Long> FOLLOWERS = ConfigField.integer(
             "limits.followers",
@@ -92,8 +92,7 @@ public record LimitsConfig(
             15_000,
             0,
             1_000_000,
-            "Maximum concurrent watches and waiting reads. Over HTTP they may use three quarters of"
-                    + " limits.connections.");
+            "Maximum concurrent watches and long polls. Over HTTP, also capped at 75% of limits.connections.");
 
     static final ConfigField<Long> WATCH = ConfigField.integer(
             "limits.watchBytes",
@@ -101,11 +100,11 @@ public record LimitsConfig(
             268_435_456,
             8192,
             1_099_511_627_776L,
-            "Heap for watched keys, about 450 bytes each; at most a sixteenth of the heap. The change"
-                    + " journal uses up to 50% more.");
+            "Memory limit for tracking watched keys (about 450 bytes each), capped at 1/16 of the heap. Buffering"
+                    + " recent changes adds up to 50%.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
-            "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch to a peer or the disk.");
+            "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per replication or disk write batch.");
 
     static final ConfigField<Long> BATCH = ConfigField.integer(
             "limits.batchBytes",
@@ -113,7 +112,7 @@ public record LimitsConfig(
             8_388_608,
             8192,
             536_870_912,
-            "Maximum size of a batch request, or of a batch to a peer or the disk. At least 8 x"
+            "Maximum size of a client, replication or disk write batch. At least 8 x"
                     + " limits.valueBytes, because escaping can grow a value sixfold.");
 
     static final ConfigField<Long> HINTS = ConfigField.integer(
@@ -122,7 +121,8 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Hinted handoff: records kept in memory for each unreachable peer, at most 64 MiB. Anti-entropy repairs the rest when the peer returns.");
+            "Maximum hints kept in memory per unreachable peer (up to 64 MiB). Anti-entropy repairs the rest when the"
+                    + " peer returns.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",
@@ -130,8 +130,8 @@ public record LimitsConfig(
             33_554_432,
             0,
             1_099_511_627_776L,
-            "Free disk space below which writes are rejected; deletes may use half of it. Keep it above"
-                    + " the size of snapshot.json, because only a new snapshot shortens the log.");
+            "Writes are rejected when free disk space falls below this reserve; deletes may use half of it. Keep it"
+                    + " larger than snapshot.json, because truncating the log requires a new snapshot.");
 
     static LimitsConfig from(Settings settings) {
         return new LimitsConfig(

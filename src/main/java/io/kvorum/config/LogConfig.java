@@ -28,15 +28,14 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
             "log.requests",
             new ChoiceType<>(RequestLog.class),
             RequestLog.ALL,
-            "Which requests are logged: all (calls between nodes at debug), those with status 500 or"
-                    + " above, or none.");
+            "Which requests to log: all, only server errors (5xx), or none. Internal requests are logged at debug"
+                    + " level.");
 
     static final ConfigField<RequestLog> KEYS = ConfigField.of(
             "log.keys",
             new ChoiceType<>(RequestLog.class),
             RequestLog.NONE,
-            "Which logged requests include the key, which may be sensitive: all, those with status 500"
-                    + " or above, or none.");
+            "Which request log lines include the key: all, only server errors (5xx), or none. Keys may be sensitive.");
 
     static final ConfigField<Long> SLOW = ConfigField.integer(
             "log.slowMs",
@@ -44,7 +43,7 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
             DEFAULT_SLOW_MS,
             0,
             3_600_000,
-            "A request for keys that takes this long is logged as a warning, regardless of log.requests. 0 disables this.");
+            "Log a warning for key requests that take this long, regardless of log.requests. Use 0 to disable.");
 
     public LogConfig {
         Objects.requireNonNull(level, "level");

@@ -27,32 +27,31 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
                     "node.id",
                     NAME_TYPE,
                     "node1",
-                    "The node's name, unique in the cluster. Never reuse the id of one data directory"
-                            + " for another node.")
+                    "The node's name, unique in the cluster. Never reuse it for another node.")
             .flag("--id");
 
     static final ConfigField<String> DATA_DIR = ConfigField.of(
                     "node.dataDir",
                     new TextType("a path of 1 to 4096 characters", "^[^\\x00]{1,4096}$", NodeConfig::isPath),
                     "data",
-                    "Where data is kept. Each node uses a subdirectory named after its id, so nodes can"
-                            + " share it. A leading ~ is the home directory.")
+                    "The data directory. Nodes can share it, because each uses a subdirectory named after its id. A"
+                            + " leading ~ means the home directory.")
             .flag("--data-dir");
 
     static final ConfigField<String> ZONE = ConfigField.of(
             "node.zone",
             new OptionalType<>(NAME_TYPE),
             (String) null,
-            "The node's location, such as a data centre or rack. Replicas are spread across zones if all"
-                    + " initial members set one, or after kvorum cluster set --zones on.");
+            "The node's location, such as a data centre or rack. Replicas are spread across zones if all initial"
+                    + " members have a zone, or after \"kvorum cluster set --zones on\".");
 
     static final ConfigField<Long> EVENT_LOOPS = ConfigField.of(
             "node.eventLoops",
             new OptionalType<>(new IntegerType(1, 65)),
             (Long) null,
-            "Threads that serve requests. With several, one runs the store and the rest handle"
-                    + " connections. If unset: 1 when embedded or below four processors, otherwise 1 + half the"
-                    + " processors, at most 9, and fewer below 2 GiB of heap.");
+            "Number of event loop threads. One runs the store; any others handle connections. Defaults to 1 + half the"
+                    + " CPUs, up to 9 (fewer with a heap under 2 GiB). Embedded nodes and machines with under four"
+                    + " CPUs use 1.");
 
     public NodeConfig {
         Objects.requireNonNull(id, "id");

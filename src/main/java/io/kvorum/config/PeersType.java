@@ -39,7 +39,7 @@ final class PeersType extends ConfigType<List<Member>> {
                 complainAboutUnknownKeys(at, entry, complaint);
                 entries.add(new Entry(at, text(at, entry, ID, complaint), text(at, entry, ADDRESS, complaint)));
             } else {
-                complaint.add(at, show(entry), "an object " + ENTRY);
+                complaint.add(at, show(entry), "an object with the fields " + ENTRY);
             }
         }
         return resolve(entries, complaint);
@@ -48,8 +48,8 @@ final class PeersType extends ConfigType<List<Member>> {
     private static void complainAboutUnknownKeys(String at, JsonNode entry, Complaint complaint) {
         entry.fieldNames().forEachRemaining(name -> {
             if (!name.equals(ID) && !name.equals(ADDRESS)) {
-                String expected = "only " + ENTRY + Suggestion.of(name, List.of(ID, ADDRESS));
-                complaint.add(at + "." + JsonDocument.printable(name), "an unknown key", expected);
+                String expected = "id or address" + Suggestion.of(name, List.of(ID, ADDRESS));
+                complaint.add(at + "." + JsonDocument.printable(name), ConfigError.UNKNOWN_KEY, expected);
             }
         });
     }
@@ -57,7 +57,7 @@ final class PeersType extends ConfigType<List<Member>> {
     private static String text(String at, JsonNode entry, String name, Complaint complaint) {
         JsonNode value = entry.get(name);
         if (value == null || !value.isTextual()) {
-            complaint.add(at + "." + name, value == null ? "nothing" : show(value), "a string");
+            complaint.add(at + "." + name, value == null ? ConfigError.MISSING : show(value), "a string");
             return null;
         }
         return value.textValue();
@@ -131,7 +131,7 @@ final class PeersType extends ConfigType<List<Member>> {
         String at = entry.at() + "." + ID;
         boolean first = earlier.add(entry.id());
         if (!first) {
-            complaint.add(at, show(entry.id()) + " a second time", "a unique id");
+            complaint.add(at, show(entry.id()) + " a second time", "unique");
         }
         return first && NodeConfig.NAME_TYPE.accepts(entry.id(), at, complaint);
     }
@@ -144,7 +144,7 @@ final class PeersType extends ConfigType<List<Member>> {
         }
         for (Map.Entry<Address, String> earlier : owners.entrySet()) {
             if (earlier.getKey().sameAs(address)) {
-                String expected = "a unique address, but entry " + earlier.getValue() + " has the same one";
+                String expected = "unique; entry " + earlier.getValue() + " has the same address";
                 complaint.add(at, show(entry.address()), expected);
                 return null;
             }
@@ -174,7 +174,7 @@ final class PeersType extends ConfigType<List<Member>> {
 
     @Override
     String expected() {
-        return "a list of at most " + MAX + " " + ENTRY;
+        return "a list of at most " + MAX + " " + ENTRY + " objects";
     }
 
     @Override

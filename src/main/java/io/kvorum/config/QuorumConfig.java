@@ -33,8 +33,8 @@ public record QuorumConfig(
                     0,
                     1,
                     QuorumSpec.MAX_N,
-                    "Replicas of each key (replication factor), the same on every member. If unset, a"
-                            + " new node uses the cluster's. kvorum cluster set overrides n, w and r.")
+                    "Replication factor. Must match on all members; if unset, a joining node adopts the cluster's"
+                            + " value. Values set with \"kvorum cluster set\" override n, w and r.")
             .derived("3 with peers or join, 1 alone")
             .flag("--n");
 
@@ -71,7 +71,7 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether a forwarded write without an id is retried on another replica when the first stops"
+            "Whether to retry a forwarded write that has no write id on another replica if the first stops"
                     + " responding.");
 
     /** With an n that is meant as it stands. */

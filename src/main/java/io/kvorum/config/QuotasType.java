@@ -21,7 +21,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final long MOST_BYTES = 1L << 50;
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
-    private static final String LIMITS = "a size such as 1048576 or \"512MiB\", or a share from \"0%\" to \"100%\"";
+    private static final String LIMITS = "a size such as 1048576 or \"512MiB\", or a percentage between \"0%\" and \"100%\"";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {
@@ -42,7 +42,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
         List<Quota> quotas = new ArrayList<>();
         String[] items = text.isEmpty() ? new String[0] : text.split(",", -1);
         if (items.length > MOST || !Arrays.stream(items).allMatch(item -> item.contains("="))) {
-            complaint.add("", show(text), "at most " + MOST + " quotas, written like cache:=40%,logs/=2GiB");
+            complaint.add("", show(text), "a list of at most " + MOST + " quotas, such as cache:=40%,logs/=2GiB");
             return quotas;
         }
         for (String item : items) {
@@ -79,9 +79,10 @@ final class QuotasType extends ConfigType<List<Quota>> {
             String prefix = quota.prefix();
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)
                     || prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
-                complaint.add("", show(prefix), "a prefix of at most " + LimitsConfig.LONGEST_KEY + " bytes of UTF-8");
+                String expected = "limited to prefixes of at most " + LimitsConfig.LONGEST_KEY + " bytes of UTF-8";
+                complaint.add("", show(prefix), expected);
             } else if (!seen.add(prefix)) {
-                complaint.add("", "two quotas for the prefix " + show(prefix), "one quota per prefix");
+                complaint.add("", "two quotas for the prefix " + show(prefix), "limited to one quota per prefix");
             } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MOST_BYTES)) {
                 complaint.add("", limit(quota) + " for the prefix " + show(prefix), "at most 100% or 1024TiB");
             }

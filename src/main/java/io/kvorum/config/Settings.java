@@ -21,7 +21,7 @@ final class Settings {
         String at(String path);
     }
 
-    private static final Source DEFAULT = path -> "default";
+    private static final Source DEFAULT = path -> ConfigError.DEFAULT_SOURCE;
     private static final Source CODE = path -> "code";
 
     private record Setting(Object value, Source source, boolean good) {}

@@ -12,8 +12,8 @@ public record SnapshotConfig(int intervalSeconds) {
             60,
             1,
             86_400,
-            "Interval between snapshot checks. A snapshot is due when the log is as large as the store,"
-                    + " much data was removed, or disk space is low. Longer intervals slow startup.");
+            "How often to check whether a snapshot is needed (the log has outgrown the data, many records were"
+                    + " removed, or disk space is low). Longer intervals slow startup.");
 
     static SnapshotConfig from(Settings settings) {
         return new SnapshotConfig(settings.intOf(INTERVAL));

@@ -22,7 +22,7 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
             new ChoiceType<>(EngineType.class),
             DEFAULT.engine(),
             "Where records are kept: in memory, or on disk in RocksDB. A node converts its data when"
-                    + " restarted with the other engine. Members may differ.");
+                    + " restarted with the other engine. Members may use different engines.");
 
     static final ConfigField<Long> CACHE = ConfigField.of(
             "storage.cacheBytes",
@@ -35,7 +35,7 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
             "storage.quotas",
             new QuotasType(),
             DEFAULT.quotas(),
-            "How much the keys with a prefix may take on this node, in bytes or as a share of its capacity."
+            "Storage limit per key prefix on this node, in bytes or as a percentage of its capacity."
                     + " Changes in the configuration file apply without a restart.");
 
     public StorageConfig {

@@ -48,7 +48,7 @@ final class TextType extends ConfigType<String> {
     boolean accepts(String text, String suffix, Complaint complaint) {
         boolean good = pattern.matcher(text).matches() && also.test(text);
         if (!good) {
-            complaint.add(suffix, show(text), expected());
+            complaint.add(suffix, show(text), what);
         }
         return good;
     }
@@ -70,7 +70,7 @@ final class TextType extends ConfigType<String> {
 
     @Override
     String expected() {
-        return "a string: " + what;
+        return "a string (" + what + ")";
     }
 
     @Override

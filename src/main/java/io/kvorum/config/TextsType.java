@@ -73,7 +73,7 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     String expected() {
-        return "an array of strings: " + range();
+        return "an array of at most " + MOST + " strings, each " + item.range();
     }
 
     @Override

@@ -23,12 +23,12 @@ public record TlsConfig(
             "tls.mode",
             new ChoiceType<>(TlsMode.class),
             TlsMode.OFF,
-            "Whether http.port uses TLS. optional also accepts plain HTTP, for migrating a running" + " cluster.");
+            "Whether http.port uses TLS. \"optional\" also accepts plain HTTP, for migrating a running" + " cluster.");
     static final ConfigField<String> CERTIFICATE_FILE = FileType.field(
             "tls.certificateFile",
-            "The node's certificate in PEM, followed by its chain. A changed file is used for new connections.");
+            "The node's certificate in PEM, followed by its chain. Changes apply to new connections.");
     static final ConfigField<String> KEY_FILE =
-            FileType.field("tls.keyFile", "The private key of that certificate in PEM, without a passphrase.");
+            FileType.field("tls.keyFile", "The node's private key in PEM, without a passphrase.");
     static final ConfigField<String> AUTHORITIES_FILE = FileType.field(
             "tls.authoritiesFile",
             "The cluster's own CA certificates in PEM. Nodes authenticate each other with certificates"

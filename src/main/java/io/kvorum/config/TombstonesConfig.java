@@ -17,7 +17,7 @@ public record TombstonesConfig(long keepSeconds) {
             0,
             3_153_600_000L,
             "Age at which a tombstone may be purged, once no member holds an older version; 0 keeps"
-                    + " tombstones forever. A nearly full node purges earlier. The same on every member.");
+                    + " tombstones forever. A nearly full node purges earlier. Must match on all members.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));

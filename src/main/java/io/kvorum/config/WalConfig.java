@@ -16,8 +16,8 @@ public record WalConfig(FsyncPolicy fsync, long fsyncIntervalMs, long segmentByt
             "wal.fsync",
             new ChoiceType<>(FsyncPolicy.class),
             FsyncPolicy.ALWAYS,
-            "When the log is synced to disk: before each acknowledgement, every wal.fsyncIntervalMs, or"
-                    + " never. Only always keeps every acknowledged write if the machine crashes.");
+            "When to fsync the write-ahead log: before each acknowledgement, every wal.fsyncIntervalMs, or never. Only"
+                    + " \"always\" preserves every acknowledged write if the machine crashes.");
 
     static final ConfigField<Long> FSYNC_INTERVAL = ConfigField.integer(
             "wal.fsyncIntervalMs", "ms", 100, 1, 60_000, "Time between fsyncs when wal.fsync is interval.");
@@ -28,7 +28,7 @@ public record WalConfig(FsyncPolicy fsync, long fsyncIntervalMs, long segmentByt
             67_108_864,
             65_536,
             1_073_741_824,
-            "Size at which the log starts a new file. At least limits.batchBytes.");
+            "Size at which the write-ahead log starts a new file. At least limits.batchBytes.");
 
     public WalConfig {
         Objects.requireNonNull(fsync, "fsync");

@@ -49,7 +49,7 @@ public interface Tables {
         }
 
         private IOException missing(long number) {
-            return new IOException("This directory cannot hold " + name(number));
+            return new IOException("This data directory does not support disk engine tables (" + name(number) + ")");
         }
     };
 

@@ -127,7 +127,7 @@ public final class AddressCache {
         Promise<List<String>> waiter = promises.get();
         host.waiting.add(waiter);
         Scheduler.Cancellable timer = timers.after(
-                millis, () -> tell(host, waiter, new UnknownHostException("the DNS lookup of " + name + " timed out")));
+                millis, () -> tell(host, waiter, new UnknownHostException("DNS lookup for " + name + " timed out")));
         return waiter.future().andThen(told -> timer.cancel());
     }
 

@@ -39,7 +39,7 @@ final class Directories {
         } catch (IOException e) {
             throw new StorageException(
                     Kind.IO,
-                    "The data directory " + directory + " cannot be created (" + e + "): check the path and its"
+                    "The data directory " + directory + " cannot be created (" + e + "). Check the path and its"
                             + " permissions",
                     e);
         }
@@ -66,10 +66,10 @@ final class Directories {
                     new DiskErrors().isUnsupported(e)
                             ? "The file system of " + directory + " (" + type(directory) + ") cannot sync directories ("
                                     + e.getMessage()
-                                    + "), so a power failure could lose whole files of acknowledged writes: put the"
-                                    + " data directory on another file system, such as ext4 or XFS"
+                                    + "), so acknowledged writes could be lost in a power failure. Move the data"
+                                    + " directory to another file system, such as ext4 or XFS"
                             : "The directory " + directory + " cannot be synced (" + e.getMessage()
-                                    + "): check the disk and the kernel log",
+                                    + "). Check the disk and the kernel log",
                     e);
         }
     }

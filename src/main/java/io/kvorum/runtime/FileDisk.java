@@ -93,7 +93,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                 throw refusal;
             }
             throw new StorageException(
-                    Kind.IO, "The data directory " + real + " cannot be locked (" + e + "): check its permissions", e);
+                    Kind.IO, "The data directory " + real + " cannot be locked (" + e + "). Check its permissions", e);
         }
     }
 
@@ -158,7 +158,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                 Kind.LOCKED,
                 "The data directory " + directory + " is in use by another process"
                         + (pid.matches("[0-9]+") ? " (pid " + pid + ")" : "")
-                        + ": stop it, or give this node another id or data directory");
+                        + ". Stop that process, or give this node a different id or data directory");
     }
 
     /**

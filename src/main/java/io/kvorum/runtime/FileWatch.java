@@ -47,7 +47,8 @@ public final class FileWatch {
         for (NamedFile file : files) {
             if (file.isPipe()) {
                 LOG.info(
-                        "{} is a pipe: the node waits for its content, and keeps that until new content is written",
+                        "{} is a pipe; waiting for input. The node will use that input until the pipe is written to"
+                                + " again",
                         file.name());
                 pipe(file).awaitFirst();
             }
@@ -115,7 +116,7 @@ public final class FileWatch {
             } else if (before == PATIENT_LOOKS) {
                 report("reading "
                         + String.join(", ", files.stream().map(NamedFile::name).toList())
-                        + " hangs; check the file system");
+                        + " is taking too long; check the file system");
             }
         }
 
@@ -138,7 +139,7 @@ public final class FileWatch {
 
         private void report(String fault) {
             reported = fault;
-            LOG.warn("Keeping the previously loaded files until this is fixed: {}", fault);
+            LOG.warn("Reload failed; the previously loaded files stay in effect. Cause: {}", fault);
         }
     }
 }

@@ -51,7 +51,7 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         Matcher size = SIZE.matcher(granted);
         if (!size.matches()) {
             throw new IllegalArgumentException(
-                    "-D" + GRANTED + " must be a size like 1536m or 4g, found \"" + granted + "\"");
+                    "-D" + GRANTED + " must be a size like 1536m or 4g, got \"" + granted + "\"");
         }
         return Math.min(
                 CONTAINER_BYTES, Long.parseLong(size.group(1)) << (size.group(2).equalsIgnoreCase("g") ? 30 : 20));

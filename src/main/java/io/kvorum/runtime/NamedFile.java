@@ -64,21 +64,21 @@ public record NamedFile(String name, Path path, boolean isSecret) {
 
     private IllegalArgumentException unreadable(IOException cause) {
         if (cause instanceof AccessDeniedException) {
-            return unusable("the user " + System.getProperty("user.name") + " may not read it");
+            return unusable("the user " + System.getProperty("user.name") + " does not have permission to read it");
         }
         if (Files.exists(path)) {
             return unusable("it cannot be read (" + cause.getMessage() + ")");
         }
         return isSecret
                 ? new IllegalArgumentException(name
-                        + " does not name an existing file. It must be the path of a file, not the secret itself; the value is"
-                        + " hidden in case it is the secret")
+                        + " does not name an existing file. Specify the path of a file, not the secret itself (the"
+                        + " value is not shown, in case it is a secret)")
                 : unusable("there is no such file");
     }
 
     /** Says what is wrong with the file. */
     public IllegalArgumentException unusable(String why) {
-        return new IllegalArgumentException(name + " is " + path + ", but " + why);
+        return new IllegalArgumentException(name + " (" + path + ") cannot be used: " + why);
     }
 
     /** A warning, with the command that mends it, when every user of the machine may read a secret or change any such file. */
@@ -94,7 +94,7 @@ public record NamedFile(String name, Path path, boolean isSecret) {
             return Optional.of("Other users can read the secret in " + name + ". Fix it with: chmod 600 " + quoted);
         }
         return allowed.contains(PosixFilePermission.OTHERS_WRITE)
-                ? Optional.of("Other users can change " + name + ". Fix it with: chmod o-w " + quoted)
+                ? Optional.of("Other users can modify " + name + ". Fix it with: chmod o-w " + quoted)
                 : Optional.empty();
     }
 }

@@ -30,7 +30,8 @@ final class RocksLibrary {
         } catch (NoClassDefFoundError e) {
             throw new StorageException(
                     StorageException.Kind.IO,
-                    "The disk engine needs RocksDB: put rocksdbjni.jar beside kvorum.jar, or add the dependency "
+                    "The disk engine needs RocksDB, which is not on the class path. Put rocksdbjni.jar next to"
+                            + " kvorum.jar, or add the dependency "
                             + ARTIFACT + " to the application",
                     e);
         } catch (IOException | RuntimeException | LinkageError e) {
@@ -42,13 +43,14 @@ final class RocksLibrary {
         if (!hasNativeCode()) {
             return "This RocksDB jar has no native code for " + System.getProperty("os.name") + " on "
                     + System.getProperty("os.arch")
-                    + " with this C library: replace rocksdbjni.jar, or the application's dependency, with " + ARTIFACT
+                    + " with this system's C library. Replace rocksdbjni.jar (or the application's dependency) with "
+                    + ARTIFACT
                     + " without a classifier, which covers Linux, macOS and Windows";
         }
         return "RocksDB's native library cannot be loaded (" + failure + "): "
                 + (failure.toString().contains("libstdc++")
                         ? "install libstdc++"
-                        : "point -Djava.io.tmpdir at a directory where files may be written and executed");
+                        : "set -Djava.io.tmpdir to a writable directory that is not mounted noexec");
     }
 
     private static boolean hasNativeCode() {

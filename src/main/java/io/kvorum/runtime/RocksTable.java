@@ -154,7 +154,7 @@ final class RocksTable implements Table {
             closed = false;
             needsReopening = false;
         } catch (RocksDBException e) {
-            throw new IOException("The table could not be reopened: " + e.getMessage(), e);
+            throw new IOException("The RocksDB database could not be reopened: " + e.getMessage(), e);
         } finally {
             closing.writeLock().unlock();
         }
@@ -192,7 +192,7 @@ final class RocksTable implements Table {
         closing.readLock().lock();
         try {
             if (closed) {
-                throw new IOException("The table is closed");
+                throw new IOException("The RocksDB database is closed");
             }
             return call.call();
         } catch (RocksDBException e) {
@@ -222,18 +222,20 @@ final class RocksTable implements Table {
         // replayed.
         return writable && db != null
                 ? new DiskFullException(
-                        "The disk engine's table has exceeded the disk quota: raise it, then restart the node", e)
+                        "RocksDB has exceeded the file system's disk quota. Increase the quota, then restart the"
+                                + " node", e)
                 : noRoom(e);
     }
 
     private static NotOpenedException noDescriptor(Throwable cause) {
         return new NotOpenedException(
-                "The node has no file descriptors left for the disk engine's table: try again, or raise the open file limit",
+                "The disk engine has run out of file descriptors. Try again, or increase the open file limit"
+                        + " (ulimit -n)",
                 cause);
     }
 
     private static DiskFullException noRoom(Throwable cause) {
-        return new DiskFullException("Not enough disk space for the disk engine's table: free some space", cause);
+        return new DiskFullException("Not enough disk space for the disk engine (RocksDB). Free up some space", cause);
     }
 
     @Override

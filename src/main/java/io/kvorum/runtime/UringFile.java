@@ -98,7 +98,7 @@ final class UringFile implements IoUringIoHandle {
                     registration = registered.getNow();
                     open();
                 } else {
-                    refuse("the event loop could not register it, " + registered.cause());
+                    refuse("registration with the event loop failed (" + registered.cause() + ")");
                 }
             });
         }
@@ -112,7 +112,7 @@ final class UringFile implements IoUringIoHandle {
             memory.put(name).put((byte) 0);
             submit(OPENAT, NONE, AT_FDCWD, 0, 0, O_WRONLY_CLOEXEC);
         } catch (RuntimeException | OutOfMemoryError e) {
-            refuse("it could not be opened, " + e);
+            refuse("the file could not be opened (" + e + ")");
             registration.cancel();
         }
     }
@@ -138,7 +138,7 @@ final class UringFile implements IoUringIoHandle {
             submit(WRITE, IOSQE_ASYNC, descriptor, offset, bytes.length, RWF_DSYNC);
         } catch (RuntimeException e) {
             over = null;
-            refuse("it could not be written, " + e);
+            refuse("the file could not be written (" + e + ")");
             owner.accept(overwriting::refused);
         }
     }
@@ -161,7 +161,7 @@ final class UringFile implements IoUringIoHandle {
 
     private void opened(int result) {
         if (result < 0) {
-            refuse("it could not be opened, errno " + -result);
+            refuse("the file could not be opened (errno " + -result + ")");
             registration.cancel();
         } else {
             descriptor = result;
@@ -177,21 +177,21 @@ final class UringFile implements IoUringIoHandle {
             state = State.READY;
             owner.accept(told::landed);
         } else if (result >= 0) {
-            refuse("it wrote " + result + " of " + length + " bytes");
+            refuse("only " + result + " of " + length + " bytes were written");
             owner.accept(told::refused);
         } else if (REFUSALS.contains(-result)) {
             refuse("the write failed with errno " + -result);
             owner.accept(told::refused);
         } else {
             state = State.REFUSED;
-            IOException cause = new IOException("The write of " + path.getFileName() + " failed with errno " + -result);
+            IOException cause = new IOException("Writing to " + path.getFileName() + " failed with errno " + -result);
             owner.accept(() -> told.failed(cause));
         }
     }
 
     private void refuse(String why) {
         state = State.REFUSED;
-        LOG.warn("Not using io_uring for {}, falling back to the disk thread: {}", path.getFileName(), why);
+        LOG.warn("Not using io_uring for {}, falling back to blocking I/O: {}", path.getFileName(), why);
     }
 
     /** Gives the file up, when what is under way is over. Callable from any thread, also by the loop when it ends. */

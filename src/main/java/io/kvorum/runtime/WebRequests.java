@@ -75,7 +75,7 @@ public final class WebRequests {
                 bytes.appendBuffer(piece);
                 return Future.succeededFuture();
             }
-            return Future.failedFuture(new IOException("the response is longer than " + maxBytes + " bytes"));
+            return Future.failedFuture(new IOException("the response is larger than " + maxBytes + " bytes"));
         }
 
         @Override

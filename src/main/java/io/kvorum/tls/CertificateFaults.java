@@ -21,7 +21,7 @@ final class CertificateFaults {
                 faults.put(
                         "host " + host,
                         "its subject alternative names must include " + host + " (" + setting
-                                + "), where this node is reached");
+                                + "), the host used to reach this node");
             }
         });
         boolean hasSecret = config.access().clusterSecretFile() != null;
@@ -37,7 +37,7 @@ final class CertificateFaults {
                     .refusalOfServer(identity.chain())
                     .ifPresent(why -> faults.put(
                             "chain",
-                            why + "; nodes verify it against "
+                            why + "; peers verify the certificate against "
                                     + (hasAuthority ? "tls.authoritiesFile" : "the JDK's CAs")));
         }
     }

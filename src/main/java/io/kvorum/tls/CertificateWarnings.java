@@ -27,7 +27,7 @@ final class CertificateWarnings {
         Instant end = Certificates.end(certificate);
         return whyNotValid(certificate, now)
                 .or(() -> isExpiring(certificate, now)
-                        ? Optional.of("expires at " + end + ": renew it")
+                        ? Optional.of("expires at " + end + "; renew it")
                         : Optional.empty())
                 .map(fault -> "The certificate " + Certificates.describe(certificate) + " in " + file.path() + " ("
                         + file.name() + ") " + fault);
@@ -35,10 +35,10 @@ final class CertificateWarnings {
 
     static Optional<String> whyNotValid(X509Certificate certificate, Instant now) {
         if (now.isAfter(Certificates.end(certificate))) {
-            return Optional.of("expired at " + Certificates.end(certificate) + ": renew it");
+            return Optional.of("expired at " + Certificates.end(certificate) + "; renew it");
         }
         return now.isBefore(Certificates.beginning(certificate))
-                ? Optional.of("is not valid before " + Certificates.beginning(certificate) + ": check the clocks")
+                ? Optional.of("is not valid before " + Certificates.beginning(certificate) + "; check the system clock")
                 : Optional.empty();
     }
 }

@@ -91,7 +91,7 @@ public final class Credentials {
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("TLS cannot be set up with these files: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot set up TLS with the configured files: " + e.getMessage(), e);
         }
     }
 

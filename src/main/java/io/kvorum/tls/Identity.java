@@ -43,12 +43,13 @@ public final class Identity {
                 .orElseThrow(() -> keyFile.unusable("it does not match the certificate in " + certificateFile.path()
                         + "; use the key that the certificate was issued for"));
         if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
-            throw keyFile.unusable("its RSA key has only " + rsa.getModulus().bitLength()
-                    + " bits; generate one with at least " + LEAST_RSA_BITS);
+            throw keyFile.unusable("the RSA key has only " + rsa.getModulus().bitLength()
+                    + " bits; generate a key with at least " + LEAST_RSA_BITS);
         }
         if (own.getPublicKey() instanceof ECPublicKey ec
                 && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) {
-            throw keyFile.unusable("nodes and browsers do not support its curve; use a P-256, P-384 or RSA key");
+            throw keyFile.unusable("the key uses an elliptic curve that nodes and browsers do not support; use a"
+                    + " P-256, P-384 or RSA key");
         }
         List<X509Certificate> latestFirst = all.stream()
                 .sorted(Comparator.comparing(Certificates::end).reversed())

@@ -81,12 +81,12 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private static void show(
             MeterRegistry meters, String file, Supplier<Number> secondsLeft, Supplier<Number> expiring) {
         Gauge.builder("kvorum.tls.expiry", secondsLeft)
-                .description("Time until the earliest certificate expiry in a file")
+                .description("Time until the first certificate in the file expires")
                 .baseUnit("seconds")
                 .tag("file", file)
                 .register(meters);
         Gauge.builder("kvorum.tls.expiring", expiring)
-                .description("Certificates in a file that have expired or are due for renewal")
+                .description("Certificates in the file that have expired or are due for renewal")
                 .tag("file", file)
                 .register(meters);
     }
@@ -108,7 +108,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
         inForce = new Credentials(identity, authorities, engine);
         if (before == null) {
             LOG.info(
-                    "TLS is {}, using {}: {}",
+                    "TLS is enabled (tls.mode={}, provided by {}): {}",
                     config.tls().mode().name().toLowerCase(Locale.ROOT),
                     engine == SslProvider.JDK ? "the JDK" : "BoringSSL",
                     description());
@@ -138,7 +138,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
             return;
         }
         throw certificateFile.unusable((isRenewal ? "the new certificate " : "with the changed files, the certificate ")
-                + Certificates.describe(next.certificate()) + " would be refused: " + String.join("; ", worse));
+                + Certificates.describe(next.certificate()) + " would be rejected because " + String.join("; ", worse));
     }
 
     private List<X509Certificate> authorities(NamedFile file, List<String> texts) {
@@ -178,9 +178,9 @@ public final class NodeCertificates implements Supplier<Credentials> {
 
     private String description() {
         return held().entrySet().stream()
-                .map(file -> file.getKey().name() + " has "
+                .map(file -> file.getKey().name() + " contains "
                         + file.getValue().stream().map(Certificates::describe).collect(Collectors.joining(", "))
-                        + " until " + firstEnd(file.getValue()))
+                        + ", valid until " + firstEnd(file.getValue()))
                 .collect(Collectors.joining("; "));
     }
 

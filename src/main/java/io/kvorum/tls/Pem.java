@@ -40,7 +40,7 @@ public final class Pem {
                             .generateCertificate(new ByteArrayInputStream(block.bytes())));
                 } catch (CertificateException | IllegalArgumentException damaged) {
                     throw file.unusable(
-                            "its certificate number " + (certificates.size() + 1) + " is damaged; copy it again");
+                            "certificate number " + (certificates.size() + 1) + " is corrupt; copy the file again");
                 }
             }
         }
@@ -63,14 +63,15 @@ public final class Pem {
             throw lacks(file, KEY, blocks, CERTIFICATE);
         }
         if (keys.size() > 1) {
-            throw file.unusable("it contains " + keys.size() + " private keys; keep only the one for the certificate");
+            throw file.unusable("it contains " + keys.size() + " private keys; keep only the key that matches the"
+                    + " certificate");
         }
         Block key = keys.get(0);
         if (key.label.startsWith("ENCRYPTED") || key.body.contains("Proc-Type:")) {
-            throw file.unusable("the key is encrypted. Remove the passphrase with: openssl pkey -in FILE -out NEW");
+            throw file.unusable("the key is encrypted. Remove the passphrase with \"openssl pkey -in FILE -out NEW\"");
         }
         if (isEdDsa(key)) {
-            throw file.unusable("its key is Ed25519 or Ed448, which is not supported; use a P-256, P-384 or RSA key");
+            throw file.unusable("Ed25519 and Ed448 keys are not supported; use a P-256, P-384 or RSA key");
         }
         try {
             return switch (key.label) {
@@ -82,7 +83,7 @@ public final class Pem {
             };
         } catch (GeneralSecurityException | RuntimeException unreadable) {
             // Without the cause: a parser may quote what it read.
-            throw file.unusable("its " + key.label + " is damaged, or is not a P-256, P-384 or RSA key");
+            throw file.unusable("its " + key.label + " block is corrupt, or is not a P-256, P-384 or RSA key");
         }
     }
 
@@ -107,7 +108,7 @@ public final class Pem {
     private static IllegalArgumentException lacks(NamedFile file, String wanted, List<Block> blocks, String partner) {
         List<String> found =
                 blocks.stream().map(block -> block.label).distinct().toList();
-        return file.unusable("it holds no " + wanted + ", only " + String.join(" and ", found)
+        return file.unusable("it contains no " + wanted + " block, only " + String.join(" and ", found)
                 + (found.stream().anyMatch(label -> label.endsWith(partner))
                         ? "; are the certificate and key files swapped?"
                         : ""));
@@ -123,13 +124,13 @@ public final class Pem {
         while (begin.find(end)) {
             end = text.indexOf("-----END " + begin.group(1) + "-----", begin.end());
             if (end < 0) {
-                throw file.unusable("it ends in the middle of a " + begin.group(1) + "; copy it again");
+                throw file.unusable("its " + begin.group(1) + " block is truncated; copy the file again");
             }
             blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));
         }
         if (blocks.isEmpty()) {
-            throw file.unusable("it is not PEM: it has no -----BEGIN line. Convert DER with \"" + fromDer
-                    + " -out NEW\", PKCS#12 with \"openssl pkcs12 -nodes -in FILE -out NEW\"");
+            throw file.unusable("it is not in PEM format (no -----BEGIN line). Convert DER with \"" + fromDer
+                    + " -out NEW\", or PKCS#12 with \"openssl pkcs12 -nodes -in FILE -out NEW\"");
         }
         return blocks;
     }

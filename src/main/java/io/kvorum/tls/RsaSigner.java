@@ -37,7 +37,7 @@ final class RsaSigner implements OpenSslPrivateKeyMethod {
         }
         Integer bits = PSS_BITS.get(scheme);
         if (bits == null) {
-            throw new SignatureException("the client accepts no SHA-2 signature");
+            throw new SignatureException("the client does not accept SHA-2 signatures");
         }
         String hash = "SHA-" + bits;
         Signature signature = Signature.getInstance("RSASSA-PSS");

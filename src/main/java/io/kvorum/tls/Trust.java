@@ -187,7 +187,7 @@ public final class Trust extends X509ExtendedTrustManager {
         }
         return new RefusedCertificateException(
                 chain[0],
-                "no valid chain leads from its issuer " + Certificates.issuer(chain[0]) + " to a trusted CA"
+                "its issuer " + Certificates.issuer(chain[0]) + " does not chain to a trusted CA"
                         + (hasNoPath ? "" : " (" + HandshakeFailures.reason(failure) + ")"),
                 failure);
     }

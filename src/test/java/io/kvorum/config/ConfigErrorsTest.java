@@ -33,14 +33,15 @@ class ConfigErrorsTest {
     void directory_instead_of_a_file() {
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.of(dir), Map.of(), Map.of())));
         assertThat(error.source()).isEqualTo(dir.toString());
-        assertThat(error.found()).startsWith("an unreadable file");
+        assertThat(error.found()).startsWith("cannot read the file");
     }
 
     @Test
     void oversized_file() throws IOException {
         Path file = Files.write(dir.resolve("big.json"), new byte[1024 * 1024 + 1]);
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.of(file), Map.of(), Map.of())));
-        assertThat(error).isEqualTo(new ConfigError("", file.toString(), "1048577 bytes", "at most 1048576 bytes"));
+        assertThat(error).isEqualTo(new ConfigError(
+                "", file.toString(), "the file size is 1048577 bytes", "at most 1048576 bytes"));
     }
 
     @ParameterizedTest
@@ -49,7 +50,7 @@ class ConfigErrorsTest {
             value = {
                 "{\"http\": {\"port\": 1}| 1 | Unexpected end-of-input",
                 "{\"http\":~  {\"port\": }}| 2 | Unexpected character ('}'",
-                "{\"http\": {}} {} | 1 | more text after the end",
+                "{\"http\": {}} {} | 1 | unexpected text after the end",
                 "{// comment~} | 1 | comment",
                 "{'http': {}} | 1 | Unexpected character (''",
                 "{\"http\": {},} | 1 | Unexpected character ('}'",
@@ -70,7 +71,7 @@ class ConfigErrorsTest {
 
     @Test
     void empty_file() {
-        assertThat(inFile("  \n")).containsExactly(new ConfigError("", "test.json", "an empty file", "a JSON object"));
+        assertThat(inFile("  \n")).containsExactly(new ConfigError("", "test.json", "the file is empty", "a JSON object"));
     }
 
     @Test
@@ -100,7 +101,7 @@ class ConfigErrorsTest {
 
     @Test
     void json_that_is_no_object() {
-        assertThat(inFile("[1]")).containsExactly(new ConfigError("", "test.json:1:1", "[1]", "a JSON object"));
+        assertThat(inFile("[1]")).containsExactly(new ConfigError("", "test.json:1:1", "the top-level value is [1]", "a JSON object"));
     }
 
     @Test
@@ -145,28 +146,28 @@ class ConfigErrorsTest {
             value = {
                 "{\"http\": 8080}              | http      | 8080     | a JSON object",
                 "{\"$schema\": 1}              | $schema   | 1        | a string",
-                "{\"http\": {\"port\": \"80\"}} | http.port | \"80\" | an integer -1..65535",
+                "{\"http\": {\"port\": \"80\"}} | http.port | \"80\" | an integer between -1 and 65535",
                 "{\"http\": {\"port\": 80.5}}  | http.port | 80.5     | an integer",
                 "{\"http\": {\"port\": true}}  | http.port | true     | an integer",
                 "{\"http\": {\"port\": null}}  | http.port | null     | an integer",
                 "{\"http\": {\"port\": 1e99999999}} | http.port | 1E+99999999 | an integer",
-                "{\"http\": {\"port\": 65536}} | http.port | 65536    | an integer -1..65535",
-                "{\"http\": {\"port\": -2}}    | http.port | -2       | an integer -1..65535",
-                "{\"http\": {\"host\": 1}}     | http.host | 1        | a string: a host name",
+                "{\"http\": {\"port\": 65536}} | http.port | 65536    | an integer between -1 and 65535",
+                "{\"http\": {\"port\": -2}}    | http.port | -2       | an integer between -1 and 65535",
+                "{\"http\": {\"host\": 1}}     | http.host | 1        | a string (a host name",
                 "{\"http\": {\"host\": \"a:1\"}} | http.host | \"a:1\" | a host name",
                 "{\"http\": {\"host\": \"300.1.1.1\"}} | http.host | \"300.1.1.1\" | a host name",
                 "{\"http\": {\"advertised\": 1}} | http.advertised | 1 | host:port",
                 "{\"http\": {\"advertised\": \"\"}} | http.advertised | \"\" (the port is missing) | host:port",
                 "{\"http\": {\"advertised\": \"kv1\"}} | http.advertised | \"kv1\" (the port is missing) | host:port",
                 "{\"http\": {\"advertised\": \"0.0.0.0:1\"}} | http.advertised | \"0.0.0.0:1\" | not a wildcard",
-                "{\"http\": {\"advertised\": \"a:0\"}} | http.advertised | \"a:0\" | port of 1..65535",
+                "{\"http\": {\"advertised\": \"a:0\"}} | http.advertised | \"a:0\" | port 1..65535",
                 "{\"node\": {\"id\": \"no de\"}} | node.id | \"no de\" | 1 to 64 letters",
                 "{\"node\": {\"id\": \"\"}}     | node.id  | \"\"       | 1 to 64 letters",
                 "{\"node\": {\"id\": \"a\\n\"}} | node.id  | \"a\\n\"   | 1 to 64 letters",
                 "{\"node\": {\"dataDir\": \"\"}} | node.dataDir | \"\"  | a path of 1 to 4096",
                 "{\"node\": {\"dataDir\": \"a\\u0000\"}} | node.dataDir | \"a\\u0000\" | a path",
                 "{\"cluster\": {\"name\": \"a b\"}} | cluster.name | \"a b\" | 1 to 64 letters",
-                "{\"cluster\": {\"vnodes\": 0}} | cluster.vnodes | 0 | 1..4096",
+                "{\"cluster\": {\"vnodes\": 0}} | cluster.vnodes | 0 | between 1 and 4096",
                 "{\"cluster\": {\"peers\": {}}} | cluster.peers | {} | a list of at most 255",
                 "{\"cluster\": {\"peers\": [1]}} | cluster.peers[0] | 1 | an object",
                 "{\"cluster\": {\"peers\": [{\"address\": \"a:1\"}]}} | cluster.peers[0].id | nothing | a string",
@@ -174,12 +175,12 @@ class ConfigErrorsTest {
                 "{\"cluster\": {\"peers\": [{\"id\": \"a\"}]}} | cluster.peers[0].address | nothing | a string",
                 "{\"cluster\": {\"peers\": [{\"id\": \"-\", \"address\": \"a:1\"}]}} | cluster.peers[0].id | \"-\" | 1 to 64",
                 "{\"cluster\": {\"join\": \"nowhere\"}} | cluster.join | \"nowhere\" (the port is missing) | host:port",
-                "{\"quorum\": {\"n\": 0}}       | quorum.n | 0 | 1..64",
+                "{\"quorum\": {\"n\": 0}}       | quorum.n | 0 | between 1 and 64",
                 "{\"conflicts\": \"LWW\"}       | conflicts | \"LWW\" | did you mean \"lww\"?",
                 "{\"conflicts\": {}}            | conflicts | {} | one of lww, siblings",
                 "{\"repair\": \"later\"}        | repair | \"later\" | one of async, blocking",
                 "{\"wal\": {\"fsync\": true}}   | wal.fsync | true | one of always, interval, never",
-                "{\"limits\": {\"keyBytes\": 1025}} | limits.keyBytes | 1025 | 1..1024",
+                "{\"limits\": {\"keyBytes\": 1025}} | limits.keyBytes | 1025 | between 1 and 1024",
                 "{\"log\": {\"level\": \"loud\"}} | log.level | \"loud\" | one of trace, debug, info, warn, error"
             })
     void value_of_the_wrong_kind_or_out_of_range(String json, String path, String found, String expected) {
@@ -194,27 +195,27 @@ class ConfigErrorsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "quorum.w=2                    | quorum.w      | 2 | at most quorum.n, which is 1 (default)",
-                "quorum.n=3;quorum.w=4         | quorum.w      | 4 | at most quorum.n, which is 3 (flag --n)",
-                "quorum.n=3;quorum.r=4         | quorum.r      | 4 | at most quorum.n, which is 3 (flag --n)",
+                "quorum.w=2                    | quorum.w      | 2 | at most quorum.n; quorum.n is 1 (default)",
+                "quorum.n=3;quorum.w=4         | quorum.w      | 4 | at most quorum.n; quorum.n is 3 (flag --n)",
+                "quorum.n=3;quorum.r=4         | quorum.r      | 4 | at most quorum.n; quorum.n is 3 (flag --n)",
                 "quorum.timeoutMs=30001        | quorum.timeoutMs | 30001 | at most quorum.maxTimeoutMs",
                 "quorum.peerTimeoutMs=30001    | quorum.peerTimeoutMs | 30001 | at most quorum.maxTimeoutMs",
-                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001 = quorum.maxTimeoutMs + 1",
-                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584 = 3 x limits.keyBytes + 512",
-                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608 = 8 x limits.valueBytes",
-                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608 = limits.batchBytes",
-                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520 seconds = 16 x quorum.maxTimeoutMs",
+                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001; the minimum is quorum.maxTimeoutMs + 1",
+                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584; the minimum is 3 x limits.keyBytes + 512",
+                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608; the minimum is 8 x limits.valueBytes",
+                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608; the minimum is limits.batchBytes",
+                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; the minimum is 16 x quorum.maxTimeoutMs",
                 "cluster.peers=node1=a:1       | cluster.peers[0].id | \"node1\" | this node is node1 (default)",
-                "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | a unique id",
-                "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | but entry [0] has the same one",
-                "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | not this node's own",
-                "cluster.peers=b=c:1;http.advertised=c:1 | cluster.peers[0].address | \"c:1\" | not this node's own",
+                "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
+                "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | entry [0] has the same address",
+                "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | that address is this node's own",
+                "cluster.peers=b=c:1;http.advertised=c:1 | cluster.peers[0].address | \"c:1\" | that address is this node's own",
                 "cluster.peers=b=0.0.0.0:1     | cluster.peers[0].address | \"0.0.0.0:1\" | not a wildcard",
                 "cluster.peers=b=c:1,          | cluster.peers[1] | \"\" | id=host:port",
                 "cluster.peers=localhost:8081  | cluster.peers[0] | \"localhost:8081\" | id=host:port",
-                "cluster.join=:8080            | cluster.join | \"127.0.0.1:8080\" | not this node's own",
-                "http.host=0.0.0.0;cluster.peers=b=b:1 | http.advertised | nothing | it listens on 0.0.0.0 (flag --addr)",
-                "http.host=::;cluster.join=b:1 | http.advertised | nothing | it listens on ::",
+                "cluster.join=:8080            | cluster.join | \"127.0.0.1:8080\" | that address is this node's own",
+                "http.host=0.0.0.0;cluster.peers=b=b:1 | http.advertised | nothing | the node listens on 0.0.0.0 (flag --addr)",
+                "http.host=::;cluster.join=b:1 | http.advertised | nothing | the node listens on ::",
                 "http.port=-1;cluster.peers=b=b:1 | http.port | -1 | other members must reach this node",
                 "http.port=-1;cluster.join=b:1 | http.port | -1 | other members must reach this node"
             })
@@ -246,14 +247,15 @@ class ConfigErrorsTest {
                         new ConfigError(
                                 "",
                                 "environment variable KVORUM_",
-                                "an unknown variable",
-                                "the name of a setting after KVORUM_; unset it if it is not meant for the node"),
+                                "unknown variable",
+                                "KVORUM_ followed by the name of a setting; unset the variable if it is not meant for"
+                                        + " the node"),
                         new ConfigError(
                                 "",
                                 "environment variable KVORUM_QUORUM_WW",
-                                "an unknown variable",
-                                "the name of a setting after KVORUM_; unset it if it is not meant for the node;"
-                                        + " did you mean \"KVORUM_QUORUM_W\"?"));
+                                "unknown variable",
+                                "KVORUM_ followed by the name of a setting; did you mean \"KVORUM_QUORUM_W\"?"
+                                        + " Unset the variable if it is not meant for the node"));
     }
 
     @ParameterizedTest
@@ -277,9 +279,9 @@ class ConfigErrorsTest {
         assertThat(errors)
                 .containsExactly(
                         new ConfigError(
-                                "http.port", "environment variable KVORUM_HTTP_PORT", "\" \"", "an integer -1..65535"),
+                                "http.port", "environment variable KVORUM_HTTP_PORT", "\" \"", "an integer between -1 and 65535"),
                         new ConfigError(
-                                "quorum.w", "environment variable KVORUM_QUORUM_W", "\"two\"", "an integer 1..64"));
+                                "quorum.w", "environment variable KVORUM_QUORUM_W", "\"two\"", "an integer between 1 and 64"));
     }
 
     @Test
@@ -289,12 +291,12 @@ class ConfigErrorsTest {
         assertThat(errors)
                 .extracting(ConfigError::toString)
                 .containsExactly(
-                        "flag --set quorum: quorum: found an unknown setting, expected the dotted path of a setting;"
+                        "flag --set quorum: unknown setting quorum (expected a name such as quorum.timeoutMs);"
                                 + " did you mean \"quorum.n\"?",
-                        "flag --set vnodes: vnodes: found an unknown setting, expected the dotted path of a setting;"
+                        "flag --set vnodes: unknown setting vnodes (expected a name such as quorum.timeoutMs);"
                                 + " did you mean \"cluster.vnodes\"?",
-                        "flag --set wal.fsink: wal.fsink: found an unknown setting, expected the dotted path of a"
-                                + " setting; did you mean \"wal.fsync\"?");
+                        "flag --set wal.fsink: unknown setting wal.fsink (expected a name such as quorum.timeoutMs);"
+                                + " did you mean \"wal.fsync\"?");
     }
 
     @Test
@@ -327,8 +329,8 @@ class ConfigErrorsTest {
     void contradiction_between_layers_names_both() {
         List<ConfigError> errors = errors("{\"quorum\": {\"n\": 2}}", Map.of("KVORUM_QUORUM_W", "3"), Map.of());
         assertThat(only(errors))
-                .hasToString("environment variable KVORUM_QUORUM_W: quorum.w: found 3, expected at most quorum.n,"
-                        + " which is 2 (test.json:1:18)");
+                .hasToString("environment variable KVORUM_QUORUM_W: quorum.w must be at most quorum.n, got 3;"
+                        + " quorum.n is 2 (test.json:1:18)");
     }
 
     @Test
@@ -377,8 +379,8 @@ class ConfigErrorsTest {
                 () -> ConfigLoader.load(Optional.empty(), Map.of(), Map.of("quorum.w", "x", "http.port", "x")));
         assertThat(failure).hasMessage("""
                         The configuration has 2 errors:
-                          flag --addr: http.port: found "x", expected an integer -1..65535
-                          flag --w: quorum.w: found "x", expected an integer 1..64""");
+                          flag --addr: http.port must be an integer between -1 and 65535, got "x"
+                          flag --w: quorum.w must be an integer between 1 and 64, got "x\"""");
     }
 
     private List<ConfigError> inFile(String json) {

@@ -49,7 +49,7 @@ class ConfigFloodTest {
             List<ConfigError> errors = errorsOf(text);
             assertThat(errors).hasSize(ConfigLoader.MAX_ERRORS + 1);
             assertThat(errors.get(ConfigLoader.MAX_ERRORS))
-                    .hasToString("all sources: found 100 errors, expected fewer; fix these errors to see the rest");
+                    .hasToString("all sources: stopped after 100 errors; fix them to see any others");
         }
     }
 
@@ -73,8 +73,8 @@ class ConfigFloodTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "0e99999999999 | invalid JSON (a number out of range",
-                "1e99999999999 | invalid JSON (a number out of range",
+                "0e99999999999 | invalid JSON (a number is out of range",
+                "1e99999999999 | invalid JSON (a number is out of range",
                 "1e999999999 | 1E+999999999",
                 "1e-999999999 | 1E-999999999",
             })
@@ -92,7 +92,7 @@ class ConfigFloodTest {
     void a_number_in_a_text_has_digits_and_nothing_else(String text) {
         assertThat(errors(Optional.empty(), Map.of("KVORUM_QUORUM_W", text), Map.of()))
                 .singleElement()
-                .satisfies(error -> assertThat(error.expected()).startsWith("an integer 1.."));
+                .satisfies(error -> assertThat(error.expected()).startsWith("an integer between 1 and "));
     }
 
     @ParameterizedTest

@@ -71,10 +71,10 @@ class KvorumConfigTest {
         assertThat(failure.errors())
                 .extracting(ConfigError::toString)
                 .containsExactly(
-                        "code: http.prot: found an unknown key, expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport;"
+                        "code: unknown setting http.prot (expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport);"
                                 + " did you mean \"port\"?",
-                        "code: repair: found 1, expected one of async, blocking",
-                        "code: quorum.w: found 2, expected at most quorum.n, which is 1 (default)");
+                        "code: repair must be one of async, blocking, got 1",
+                        "code: quorum.w must be at most quorum.n, got 2; quorum.n is 1 (default)");
     }
 
     @Test
@@ -121,15 +121,15 @@ class KvorumConfigTest {
             delimiter = '|',
             value = {
                 "{\"http\": {\"host\": \"10.0.0.7\"}} | http.host is 10.0.0.7: there is no authentication",
-                "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w 1 + quorum.r 2 is not above quorum.n 3",
-                "{\"quorum\": {\"n\": 3}} | quorum.n is 3 but 1 member is configured: requests that need more replicas",
-                "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5 but 3 members are configured: each key",
+                "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w (1) + quorum.r (2) is not greater than quorum.n (3)",
+                "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests that need more replicas",
+                "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5, but only 3 members are configured: each key",
                 "{\"quorum\": {\"n\": 1}, \"cluster\": {PEERS}} | quorum.n is 1 although there are other members: each key has one copy",
                 "{\"quorum\": {\"n\": 1}, \"cluster\": {\"join\": \"a:1\"}} | quorum.n is 1 although there are other members",
                 "{\"quorum\": {\"n\": 7}, \"cluster\": {PEERS}} | 3 members are configured: requests that need more replicas",
                 "{\"quorum\": {\"maxTimeoutMs\": 5000}, \"http\": {\"idleTimeoutMs\": 20000}}"
-                        + " | http.idleTimeoutMs is 20000: clients and nodes keep idle connections",
-                "{\"quorum\": {\"timeoutMs\": 500}} | quorum.peerTimeoutMs 1000 is above quorum.timeoutMs 500",
+                        + " | http.idleTimeoutMs is 20000, but clients and peers keep idle connections",
+                "{\"quorum\": {\"timeoutMs\": 500}} | quorum.peerTimeoutMs (1000) is greater than quorum.timeoutMs (500)",
                 "{\"wal\": {\"fsync\": \"interval\"}} | may lose the writes acknowledged in the last 100 ms",
                 "{\"wal\": {\"fsync\": \"never\"}} | may lose any number of acknowledged writes",
                 "{\"http\": {\"port\": 0}, \"cluster\": {PEERS}} | http.port is 0"

@@ -173,7 +173,7 @@ class FileDiskTest extends DiskContract {
                 .isInstanceOfSatisfying(
                         StorageException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IO))
                 .hasMessageContaining("The file system of /proc (proc) cannot sync directories")
-                .hasMessageContaining("put the data directory on another file system");
+                .hasMessageContaining("Move the data directory to another file system");
     }
 
     @Test

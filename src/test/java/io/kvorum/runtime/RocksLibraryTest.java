@@ -15,7 +15,7 @@ class RocksLibraryTest {
     @Test
     void a_missing_jar_is_named() throws Exception {
         assertThat(failureWithClassesOf(RocksLibrary.class))
-                .hasMessageContainingAll("put rocksdbjni.jar beside kvorum.jar", RocksLibrary.ARTIFACT);
+                .hasMessageContainingAll("Put rocksdbjni.jar next to kvorum.jar", RocksLibrary.ARTIFACT);
     }
 
     @Test

@@ -125,14 +125,14 @@ class IdentityTest {
         String key = own.getPrivateKeyPEM();
 
         refused(key, certificate, "swapped");
-        refused(certificate, certificate, "holds no PRIVATE KEY");
+        refused(certificate, certificate, "contains no PRIVATE KEY");
         refused(
                 certificate,
                 authority("other").buildSelfSigned().getPrivateKeyPEM(),
                 "does not match the certificate in c.pem");
         refused(certificate, key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "encrypted");
         refused(certificate, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"), "encrypted");
-        refused(certificate, key.replace("PRIVATE", "RSA PRIVATE"), "damaged");
+        refused(certificate, key.replace("PRIVATE", "RSA PRIVATE"), "corrupt");
         refused(
                 certificate,
                 authority("ed")
@@ -143,8 +143,8 @@ class IdentityTest {
         refused(certificate, key + key, "2 private keys");
         refused(certificate, "\n", "empty");
         refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");
-        refused(certificate + certificate.substring(0, 99), key, "ends in the middle");
-        refused(certificate + block("CERTIFICATE", new byte[9]), key, "number 2 is damaged");
+        refused(certificate + certificate.substring(0, 99), key, "block is truncated");
+        refused(certificate + block("CERTIFICATE", new byte[9]), key, "number 2 is corrupt");
     }
 
     private static void refused(String certificates, String key, String why) {

@@ -93,7 +93,7 @@ class NodeCertificatesTest {
         "usage, serverAuth and clientAuth",
         "name, must be exactly node1",
         "host, must include localhost",
-        "signer, no valid chain",
+        "signer, does not chain to a trusted CA",
         "authorities, with the changed files"
     })
     void files_that_others_would_refuse_are_stale_until_they_are_mended(String wrong, String reason)
@@ -119,7 +119,7 @@ class NodeCertificatesTest {
         try (LoggedLines stale = LoggedLines.of(FileWatch.class.getName())) {
             files.watch.look();
             files.watch.look();
-            assertThat(stale.all()).singleElement().asString().contains("would be refused", reason);
+            assertThat(stale.all()).singleElement().asString().contains("would be rejected", reason);
         }
         assertThat(files.renewals).isEmpty();
         assertThat(files.watch.stale()).isOne();
@@ -238,7 +238,7 @@ class NodeCertificatesTest {
                         "must include localhost (http.advertised)",
                         "must be exactly node1",
                         "serverAuth and clientAuth",
-                        "no valid chain");
+                        "does not chain to a trusted CA");
     }
 
     @ParameterizedTest

@@ -88,7 +88,7 @@ public final class NodeLauncher implements ServerLauncher {
                     "http.port",
                     "the configuration",
                     Integer.toString(HttpConfig.NO_PORT),
-                    "a port between 0 and 65535 (only an embedded node can run without a port)")));
+                    "between 0 and 65535; only an embedded node can run without a port")));
         }
     }
 

@@ -24,7 +24,7 @@ class NodeLauncherTest {
     void a_process_that_nobody_could_ask_is_not_started() {
         assertThat(check("-1")).isEqualTo(Exit.USAGE);
         assertThat(err.toString())
-                .contains("http.port: found -1, expected a port between 0 and 65535 (only an embedded node")
+                .contains("http.port must be between 0 and 65535, got -1; only an embedded node")
                 .contains("the node was not started");
         assertThat(check("0")).isEqualTo(Exit.OK);
         assertThat(out.toString()).contains("The configuration is valid");

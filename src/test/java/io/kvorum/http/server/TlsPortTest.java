@@ -214,7 +214,7 @@ class TlsPortTest {
         assertThat(refusalOf(authority.context(authority.server("web", "web")), protocol))
                 .contains("CN=web", "client authentication");
         assertThat(refusalOf(authority.context(authority.namesake().client("till")), protocol))
-                .contains("CN=till", "no valid chain");
+                .contains("CN=till", "does not chain to a trusted CA");
     }
 
     @Test

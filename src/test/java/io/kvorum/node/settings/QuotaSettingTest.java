@@ -34,7 +34,7 @@ class QuotaSettingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cache                 | written like cache:=40%
+            cache                 | such as cache:=40%
             a=2GB                 | "2GB" for the prefix "a"
             a=-1                  | a size such as
             a=101%                | at most 100%

@@ -242,7 +242,9 @@ public final class KvorumNode implements AutoCloseable {
         }
 
         private static String describe(ConfigError error) {
-            return error.path() + ": found " + error.found() + ", expected " + error.expected();
+            String line = error.toString();
+            String source = error.source() + ": ";
+            return line.startsWith(source) ? line.substring(source.length()) : line;
         }
     }
 }
