@@ -43,7 +43,7 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         if (zone == null && !topology.layout().zones().isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "The cluster keeps the copies of a key in different zones: start " + id
+                    "This cluster uses zone-aware placement, so every node needs a zone. Start " + id
                             + " with --set node.zone=NAME");
         }
         // A node that was let go while it was joining holds nothing of its own, nor does one that a move has let go.
@@ -60,9 +60,10 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                 ? new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
                         id
-                                + " already has keys, and the cluster currently keeps only one copy of each key. Start it with an"
-                                + " empty --data-dir, and copy its keys with kvorum export and kvorum import")
-                : new KvorumException(FailureCode.NOT_READY, "The cluster cannot begin a move yet");
+                                + " cannot join with existing data while the cluster keeps only one copy of each key. Start"
+                                + " the node with an empty --data-dir, and copy its keys with \"kvorum export\" and"
+                                + " \"kvorum import\"")
+                : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready for a layout change yet");
     }
 
     /**
@@ -75,8 +76,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining and will become a member in a move: kvorum cluster status shows what the move is"
-                            + " waiting for. To keep one copy of each key, run kvorum cluster set --n 1");
+                            + " is already joining and will become a member when the layout change completes. Run"
+                            + " \"kvorum cluster status\" to check its progress. To keep only one copy of each key, run"
+                            + " \"kvorum cluster set --n 1\"");
         }
     }
 

@@ -173,8 +173,8 @@ public record Arrival(
                 && stored.layout().version() > 0
                 && list.lastKnown(self.id()).isEmpty()) {
             return new Refuse(
-                    "This data directory belongs to another cluster, whose layout would replace this cluster's. Start with an empty"
-                            + " --data-dir, and copy the keys with kvorum export and kvorum import");
+                    "This data directory belongs to another cluster, and joining with it would overwrite this cluster's layout."
+                            + " Start with an empty --data-dir, and copy the keys with \"kvorum export\" and \"kvorum import\"");
         }
         // The list of a node that has run alone names it as a member, which it would be at once, and without its keys.
         boolean startsOver = stored == null || (stored.hasOnly(self.id()) && list.hasApplied(self.id()));
@@ -236,7 +236,7 @@ public record Arrival(
 
     private static String details(List<Sighting> others) {
         return others.isEmpty()
-                ? "only this node itself answers there"
+                ? "no node other than this one was found"
                 : others.stream().map(Sighting::detail).collect(Collectors.joining("; "));
     }
 

@@ -18,7 +18,8 @@ public final class Backoff {
     public Backoff(long firstMillis, long maxMillis, Entropy entropy) {
         if (firstMillis < 1 || maxMillis < firstMillis) {
             throw new IllegalArgumentException(
-                    "A backoff needs 1 <= first <= max, found " + firstMillis + " and " + maxMillis + " ms");
+                    "The first backoff delay must be between 1 ms and the maximum delay (" + maxMillis + " ms), got "
+                            + firstMillis + " ms");
         }
         this.firstMillis = firstMillis;
         this.maxMillis = maxMillis;
@@ -32,7 +33,7 @@ public final class Backoff {
      */
     public long delayMillis(int attempt) {
         if (attempt < 1) {
-            throw new IllegalArgumentException("The first failed attempt is number 1, found " + attempt);
+            throw new IllegalArgumentException("The attempt number must be at least 1, got " + attempt);
         }
         long longest = firstMillis;
         for (int i = 1; i < attempt && longest < maxMillis; i++) {

@@ -117,19 +117,21 @@ public final class ClusterClock implements Clock {
         String by = seconds(Math.abs(now.offsetMillis()));
         String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
         String limit = ", but clock.maxSkewMs allows only " + seconds(maxSkewMillis) + ". ";
-        String refuses = "The node has paused purging and refuses requests that depend on the time. ";
+        String refuses =
+                "The node has paused purging of deleted and expired keys, and rejects time-dependent requests. ";
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
             case WRONG ->
                 differs + "most members" + limit
-                        + "The node uses their time instead and has paused purging. Set its clock.";
+                        + "The node is using their time instead, and has paused purging of deleted and expired keys."
+                        + " Synchronize its clock (check NTP).";
             case DISPUTED ->
-                differs + "other members" + limit + "No majority of the members agrees on the time. " + refuses
-                        + "Set the clocks.";
+                differs + "other members" + limit + "There is no majority that agrees on the time. " + refuses
+                        + "Synchronize the clocks (check NTP).";
             case JUMPED ->
-                "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " ahead" : " back")
-                        + ", and too few members have answered since. " + refuses
-                        + "Set its clock, or restart the node if the new time is right.";
+                "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
+                        + ", and too few members have responded to confirm the new time. " + refuses
+                        + "Synchronize its clock (check NTP), or restart the node if the new time is correct.";
         };
     }
 

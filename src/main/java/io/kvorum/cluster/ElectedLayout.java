@@ -25,7 +25,7 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
     /** @throws IllegalArgumentException when the version is out of range */
     public ElectedLayout {
         if (version < (last == null && next == null && wanted == null ? 0 : 1) || version >= Topology.MAX_EPOCH) {
-            throw new IllegalArgumentException("a layout version must be 1 to " + (Topology.MAX_EPOCH - 1));
+            throw new IllegalArgumentException("the layout version must be between 1 and " + (Topology.MAX_EPOCH - 1));
         }
     }
 

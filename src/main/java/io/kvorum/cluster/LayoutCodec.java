@@ -130,7 +130,7 @@ final class LayoutCodec {
     static String[] split(String text, String separator, int count) {
         String[] parts = text.split(separator, count);
         if (parts.length != count) {
-            throw new IllegalArgumentException("expected " + count + " parts, found " + parts.length);
+            throw new IllegalArgumentException("expected " + count + " parts, got " + parts.length);
         }
         return parts;
     }

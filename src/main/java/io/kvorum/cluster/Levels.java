@@ -150,13 +150,13 @@ public final class Levels {
         for (String id : members) {
             SpokenLevels said = said(id);
             if (!id.equals(node) && !heard.containsKey(id)) {
-                reasons.add(id + " has not reported its level yet");
+                reasons.add(id + " has not reported its protocol level yet");
             } else if (said.build() < level) {
                 reasons.add(id + " runs a version that supports only level " + said.build());
             } else if (said.speaks() < level) {
-                reasons.add(id + " is held at level " + said.speaks() + " by its cluster.maxLevel");
+                reasons.add(id + " is limited to level " + said.speaks() + " by cluster.maxLevel");
             } else if (said.requires() < level) {
-                following.add(id + " is about to switch");
+                following.add(id + " is about to switch levels");
             }
         }
         return reasons.isEmpty() ? following : reasons;

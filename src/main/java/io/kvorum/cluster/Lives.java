@@ -167,7 +167,7 @@ public final class Lives {
                 json.nextToken();
             }
             if (!"own".equals(json.currentName())) {
-                throw new IllegalArgumentException("expected the field \"own\", found " + json.currentName());
+                throw new IllegalArgumentException("expected the field \"own\", got " + json.currentName());
             }
             StrictJson.expect(json.nextToken(), JsonToken.VALUE_STRING);
             Life own = Life.parse(json.getText());

@@ -29,7 +29,7 @@ public record Member(String id, String address) {
         if (!isId(id)) {
             throw new IllegalArgumentException(
                     "A node id must be 1 to 64 characters from A-Z a-z 0-9 . _ - and start with a letter or"
-                            + " digit, found " + quoted(id));
+                            + " digit, got " + quoted(id));
         }
     }
 
@@ -52,7 +52,7 @@ public record Member(String id, String address) {
         Matcher matcher = ADDRESS.matcher(address == null ? "" : address);
         if (!matcher.matches() || !isPort(Integer.parseInt(matcher.group(2)))) {
             throw new IllegalArgumentException(
-                    "An address must be host:port with a port from 1 to 65535, found " + quoted(address));
+                    "An address must be host:port with a port between 1 and 65535, got " + quoted(address));
         }
         return matcher;
     }

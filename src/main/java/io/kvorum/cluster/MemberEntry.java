@@ -59,7 +59,7 @@ public record MemberEntry(
                     return status;
                 }
             }
-            throw new IllegalArgumentException("expected member or left, found \"" + name + "\"");
+            throw new IllegalArgumentException("expected \"member\" or \"left\", got \"" + name + "\"");
         }
     }
 
@@ -77,18 +77,18 @@ public record MemberEntry(
         Objects.requireNonNull(member, "member");
         Objects.requireNonNull(status, "status");
         if (changedAt < 1) {
-            throw new IllegalArgumentException("The epoch of an entry must be at least 1, found " + changedAt);
+            throw new IllegalArgumentException("A member's epoch must be at least 1, got " + changedAt);
         }
         attributes.forEach((name, text) -> {
             if (!NAME.matcher(name).matches() || !TEXT.matcher(text).matches()) {
                 throw new IllegalArgumentException(
-                        "A member attribute must be a name and a value without spaces, found \"" + name + "\" and \""
+                        "A member attribute must have a name and a value, both without spaces, got \"" + name + "\" and \""
                                 + text + "\"");
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {
             throw new IllegalArgumentException(
-                    "The epoch of the attributes must be at least 1, or 0 if there are none");
+                    "A member's attribute epoch must be at least 1, or 0 if the member has no attributes");
         }
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

@@ -22,13 +22,13 @@ public record Move(
         leaving = List.copyOf(leaving);
         if (Math.min(number, epoch) < 1 || Math.max(number, epoch) >= Topology.MAX_EPOCH) {
             throw new IllegalArgumentException(
-                    "the number and the epoch of a move must be 1 to " + (Topology.MAX_EPOCH - 1));
+                    "a layout change's number and epoch must be between 1 and " + (Topology.MAX_EPOCH - 1));
         }
         if (members.isEmpty()
                 || members.size() > Topology.MAX_MEMBERS
                 || !joining.stream().map(Member::id).allMatch(members::contains)
                 || leaving.stream().anyMatch(members::contains)) {
-            throw new IllegalArgumentException("a move must result in 1 to " + Topology.MAX_MEMBERS
+            throw new IllegalArgumentException("the new layout must have between 1 and " + Topology.MAX_MEMBERS
                     + " members, including all joining nodes and no leaving ones");
         }
     }

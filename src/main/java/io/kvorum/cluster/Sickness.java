@@ -4,11 +4,12 @@ import java.util.Locale;
 
 /** Why a running node serves badly or not at all. */
 public enum Sickness {
-    ISOLATED("cannot reach a majority of the members. Check its network, and whether the others are running"),
-    DISK_HUNG("has a hung disk: writes do not complete. Check the device"),
-    DISK_FULL("refuses writes because its disk is full. Free some space, or delete keys"),
-    MEMORY_FULL("refuses writes because its memory is full. Give it more memory, or delete keys"),
-    DISK_SLOW("has a very slow disk. Check the device, and what else is using it");
+    ISOLATED(
+            "cannot reach a majority of the members. Check the network and that the other members are running"),
+    DISK_HUNG("cannot complete writes because its disk is not responding. Check the device"),
+    DISK_FULL("is rejecting writes because its disk is full. Free up disk space or delete keys"),
+    MEMORY_FULL("is rejecting writes because its memory is full. Give it more memory or delete keys"),
+    DISK_SLOW("has a very slow disk. Check the device, and look for other processes that are using it");
 
     /** Is on every response while callers should prefer another node. Its value can also be {@code starting} or {@code stopping}. */
     public static final String HEADER = "X-Kvorum-Sick";

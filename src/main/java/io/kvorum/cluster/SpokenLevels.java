@@ -42,10 +42,11 @@ public record SpokenLevels(int build, int speaks, int requires, int uses) {
      * @param version one that does
      */
     public String tooLittle(String node, int least, String version) {
-        return "This cluster requires level " + least + ", but " + node + " supports only level " + speaks + ": "
+        return "This cluster requires protocol level " + least + ", but " + node + " supports only level " + speaks
+                + ". "
                 + (build < least
-                        ? "install version " + version + " or newer on " + node
-                        : "remove cluster.maxLevel from the settings of " + node);
+                        ? "Upgrade " + node + " to version " + version + " or later"
+                        : "Remove the cluster.maxLevel setting on " + node);
     }
 
     @Override

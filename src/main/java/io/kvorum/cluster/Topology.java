@@ -89,7 +89,7 @@ public final class Topology {
     private static void requireFew(long members) {
         if (members > MAX_MEMBERS) {
             throw new IllegalArgumentException(
-                    "a cluster can have at most " + MAX_MEMBERS + " members, found " + members);
+                    "a cluster can have at most " + MAX_MEMBERS + " members, got " + members);
         }
     }
 
@@ -111,10 +111,11 @@ public final class Topology {
             ElectedLayout layout,
             long settledAt) {
         if (epoch < 1 || epoch > MAX_EPOCH) {
-            throw new IllegalArgumentException("an epoch must be 1 to " + MAX_EPOCH + ", found " + epoch);
+            throw new IllegalArgumentException("the epoch must be between 1 and " + MAX_EPOCH + ", got " + epoch);
         }
         if (settledAt < 0 || settledAt > epoch) {
-            throw new IllegalArgumentException("the settled epoch must be 0 to " + epoch + ", found " + settledAt);
+            throw new IllegalArgumentException(
+                    "the settled epoch must be between 0 and " + epoch + ", got " + settledAt);
         }
         return new Topology(
                 epoch, new TopologyContent(byId(epoch, entries), byId(epoch, applicants), layout, settledAt));
@@ -129,7 +130,8 @@ public final class Topology {
             }
             long last = Math.max(entry.changedAt(), entry.describedAt());
             if (last > epoch) {
-                throw new IllegalArgumentException(entry.id() + " changed at epoch " + last + ", after epoch " + epoch);
+                throw new IllegalArgumentException(
+                        entry.id() + " has epoch " + last + ", which is later than the member list's epoch " + epoch);
             }
         }
         return byId;
@@ -343,8 +345,8 @@ public final class Topology {
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
                         newcomer.id() + " cannot join at " + newcomer.address() + ": " + other.id()
-                                + (isMember(other.id()) ? " is a member at " : " is joining at ") + other.address()
-                                + ". Remove it first, or use another "
+                                + (isMember(other.id()) ? " is already a member at " : " is already joining at ")
+                                + other.address() + ". Remove that node first, or use a different "
                                 + (other.id().equals(newcomer.id()) ? "id" : "address"),
                         Map.of("id", other.id(), "address", other.address(), "joining", newcomer.address()));
             }
@@ -459,7 +461,7 @@ public final class Topology {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     next.epoch > MAX_EPOCH
-                            ? "The member list has reached the maximum epoch, " + epoch + ", and cannot change any more"
+                            ? "The member list has reached the maximum epoch, " + epoch + ", and can no longer change"
                             : "A cluster can have at most " + MAX_MEMBERS + " members");
         }
         return next;

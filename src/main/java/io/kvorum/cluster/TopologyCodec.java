@@ -100,7 +100,7 @@ final class TopologyCodec {
             return new MemberEntry(member, status, changedAt);
         }
         if (!json.currentName().equals("describedAt")) {
-            throw new IllegalArgumentException("expected \"describedAt\", found \"" + json.currentName() + "\"");
+            throw new IllegalArgumentException("expected \"describedAt\", got \"" + json.currentName() + "\"");
         }
         StrictJson.expect(json.nextToken(), JsonToken.VALUE_NUMBER_INT);
         long describedAt = json.getLongValue();

@@ -24,7 +24,7 @@ public record Voter(String id, String mark) {
 
     static void requireMark(String mark) {
         if (!MARK.matcher(mark).matches()) {
-            throw new IllegalArgumentException("a voter's mark must be 16 hex digits");
+            throw new IllegalArgumentException("expected 16 hex digits in a voter id");
         }
     }
 
@@ -36,7 +36,7 @@ public record Voter(String id, String mark) {
     public static Voter parse(String text) {
         int at = text.indexOf('@');
         if (at < 0) {
-            throw new IllegalArgumentException("a voter must look like node1@5f0c2a9be1d34c77");
+            throw new IllegalArgumentException("expected a voter id such as node1@5f0c2a9be1d34c77");
         }
         return new Voter(text.substring(0, at), text.substring(at + 1));
     }

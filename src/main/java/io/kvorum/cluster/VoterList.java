@@ -20,11 +20,12 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
         nextVoters = List.copyOf(nextVoters);
         zones = new RingMembers(idsOf(voters), zones).zones();
         if (voters.isEmpty() || voters.size() > Topology.MAX_MEMBERS) {
-            throw new IllegalArgumentException("a voter list must have 1 to " + Topology.MAX_MEMBERS + " voters");
+            throw new IllegalArgumentException(
+                    "a voter list must have between 1 and " + Topology.MAX_MEMBERS + " voters");
         }
         for (int i = 1; i < voters.size(); i++) {
             if (voters.get(i - 1).id().compareTo(voters.get(i).id()) >= 0) {
-                throw new IllegalArgumentException("a voter list must name each id once, in order");
+                throw new IllegalArgumentException("a voter list must be sorted by id and have no duplicates");
             }
         }
     }

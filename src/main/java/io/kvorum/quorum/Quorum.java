@@ -53,6 +53,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
     /** For messages: {@code 2 of [a, b, c]}. */
     @Override
     public String toString() {
-        return required + " of " + replicas + (next == null ? "" : " and, for the move, " + next);
+        return required + " of " + replicas
+                + (next == null ? "" : " in the current layout and " + next + " in the new layout");
     }
 }

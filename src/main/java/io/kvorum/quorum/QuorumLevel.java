@@ -40,7 +40,7 @@ public final class QuorumLevel {
             default -> {
                 if (!NUMBER.matcher(text).matches()) {
                     throw new IllegalArgumentException(
-                            "A quorum must be \"one\", \"quorum\", \"all\" or a number of replicas, found \"" + text
+                            "A quorum must be \"one\", \"quorum\", \"all\" or a number of replicas, got \"" + text
                                     + "\"");
                 }
                 yield of(Integer.parseInt(text));
@@ -63,7 +63,7 @@ public final class QuorumLevel {
         if (resolved < 1 || resolved > n) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    "A quorum of " + resolved + " is not possible with " + n + " replicas per key; ask for 1 to " + n,
+                    "The quorum must be between 1 and the replication factor (" + n + "), got " + resolved,
                     Map.of("required", resolved, "n", n));
         }
         return resolved;

@@ -18,7 +18,7 @@ public record QuorumSpec(int n, int w, int r) {
 
     public QuorumSpec {
         if (n < 1) {
-            throw new IllegalArgumentException("n, the number of replicas, must be at least 1, found " + n);
+            throw new IllegalArgumentException("n (the replication factor) must be at least 1, got " + n);
         }
         requireWithin("w", w, n);
         requireWithin("r", r, n);
@@ -26,7 +26,7 @@ public record QuorumSpec(int n, int w, int r) {
 
     private static void requireWithin(String name, int value, int n) {
         if (value < 1 || value > n) {
-            throw new IllegalArgumentException(name + " must be between 1 and n = " + n + ", found " + value);
+            throw new IllegalArgumentException(name + " must be between 1 and n (" + n + "), got " + value);
         }
     }
 
@@ -60,7 +60,7 @@ public record QuorumSpec(int n, int w, int r) {
     public static QuorumSpec parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("quorums must look like n=3,w=2,r=2");
+            throw new IllegalArgumentException("expected quorum settings such as n=3,w=2,r=2");
         }
         return new QuorumSpec(
                 Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3)));

@@ -92,8 +92,9 @@ final class BlockingRepair {
         } else if (verdict == Verdict.IMPOSSIBLE) {
             held.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "The merged value is on " + holders.ackedBy() + " but could not be written to "
-                            + holders.failedNodes()));
+                    "The latest value could not be written to " + String.join(", ", holders.failedNodes())
+                            + (holders.ackedBy().isEmpty() ? "" : " and is only on ")
+                            + String.join(", ", holders.ackedBy())));
         }
     }
 }

@@ -105,7 +105,7 @@ public final class Forwarder {
                     FailureCode.WRITE_QUORUM_UNAVAILABLE,
                     "None of the key's replicas could accept the write"
                             + (late ? " in time" : "")
-                            + (last == null ? "; all are down" : "; last error: " + last.getMessage()));
+                            + (last == null ? ": all of them are down" : ". Last error: " + last.getMessage()));
         }
 
         private void send(String node) {
@@ -173,7 +173,7 @@ public final class Forwarder {
                     inDoubt
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "One replica may have applied the write, and the retry failed: " + why.getMessage())
+                                    "One replica may have applied the write, and the retry failed. Cause: " + why.getMessage())
                             : why);
         }
 

@@ -73,8 +73,8 @@ public final class LargeReads {
     public static KvorumException tooLate(long lineBytes) {
         return new KvorumException(
                 FailureCode.OVERLOADED,
-                "The deadline passed while the read of a record of " + lineBytes
-                        + " bytes waited for memory held by other large reads; a larger heap allows more of them");
+                "Timed out waiting for memory to read a record of " + lineBytes
+                        + " bytes. Reduce the number of concurrent large reads, or increase the heap");
     }
 
     private void letIn() {

@@ -346,7 +346,7 @@ final class ListCoordination {
 
     private void expired() {
         fail(new KvorumException(
-                FailureCode.READ_QUORUM_UNAVAILABLE, "The deadline passed before enough members answered"));
+                FailureCode.READ_QUORUM_UNAVAILABLE, "Timed out waiting for enough members to respond"));
     }
 
     /** What is there is a page too; the next one will meet the failure at its beginning if it lasts. */

@@ -188,8 +188,9 @@ final class ListQuestion {
             alarm.cancel();
             answer.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Too few members answered to list all keys: " + required + " replicas of each key are needed"
-                            + (lastFailure == null ? "" : "; last error: " + lastFailure.getMessage()),
+                    "Cannot list all keys because too few members responded (each key needs " + required
+                            + " of its replicas)"
+                            + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));
         }
     }

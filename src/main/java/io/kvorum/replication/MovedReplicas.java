@@ -103,8 +103,8 @@ final class MovedReplicas {
     private void unknown() {
         answer.tryFail(new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "The key's replicas changed during the write: " + quorum + " needed, acknowledged by "
-                        + tally.ackedBy(),
+                "The key's replicas changed during the write, and too few acknowledged it: needed " + quorum + ", got "
+                        + (tally.ackedBy().isEmpty() ? "none" : tally.ackedBy()),
                 Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));
     }
 }

@@ -35,7 +35,7 @@ final class PageTurns {
                     pages.forget(turn);
                     answer.fail(new KvorumException(
                             FailureCode.OVERLOADED,
-                            "The deadline passed while the list waited for memory held by other lists"));
+                            "Timed out waiting for memory that other list requests are using"));
                 });
         turn.come().onSuccess(taken -> {
             alarm.cancel();

@@ -54,7 +54,7 @@ final class PlainRepeat {
                     if (own.isReserved()) {
                         throw new KvorumException(
                                 FailureCode.KEY_RESERVED,
-                                "The key is reserved, so it can only be written through Paxos");
+                                "The key is reserved (usually by a conditional write), so writes to it need a Paxos round");
                     }
                     Window rest = restOfWindow(request, own);
                     return barRounds(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))
@@ -75,8 +75,8 @@ final class PlainRepeat {
         if (chosen.millis() - nowMillis > settings.retention().maxSkewMillis()) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "The key or the context is " + (chosen.millis() - nowMillis)
-                            + " ms ahead of this node's clock: check the clocks");
+                    "The timestamp of the key or the request's context is " + (chosen.millis() - nowMillis)
+                            + " ms ahead of this node's clock. Synchronize the clocks (check NTP)");
         }
         return new Window(chosen, window.to());
     }
@@ -111,7 +111,8 @@ final class PlainRepeat {
     private static KvorumException noMajority(WriteTally tally) {
         return new KvorumException(
                 FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                "A retried write needs a majority of " + tally.replicas() + ", but only " + tally.ackedBy()
+                "A retried write needs a majority of the replicas " + tally.replicas() + ", but "
+                        + (tally.ackedBy().isEmpty() ? "none" : "only " + String.join(", ", tally.ackedBy()))
                         + " responded");
     }
 

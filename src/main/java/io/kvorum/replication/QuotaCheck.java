@@ -75,7 +75,7 @@ final class QuotaCheck {
         return Coordinator.guarded(() -> reads.read(read))
                 .recover(failure -> Future.failedFuture(new KvorumException(
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                        "Cannot read the key to check its quota: " + failure.getMessage())))
+                        "Cannot read the key to check its quota. " + failure.getMessage())))
                 .map(seen -> {
                     // The round answers a repeat from its receipt, if the write since its id was issued was its own.
                     if (!isRepeat || !wasWrittenSince(request.attempt(), seen.versioned())) {
@@ -129,7 +129,7 @@ final class QuotaCheck {
                 FailureCode.QUOTA_EXCEEDED,
                 "Quota exceeded for prefix \"" + prefix + "\" on node " + settings.self() + ": " + usage.usedBytes()
                         + " of " + usage.limitBytes() + " bytes are in use, and the write needs " + growth
-                        + " more. Delete keys or raise storage.quotas; \"kvorum usage\" shows what takes the space",
+                        + " more. Delete keys or increase storage.quotas. Run \"kvorum usage\" to see what is using the space",
                 Map.of("prefix", prefix, "usedBytes", usage.usedBytes(), "limitBytes", usage.limitBytes()));
     }
 }

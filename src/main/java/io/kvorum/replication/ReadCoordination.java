@@ -282,7 +282,7 @@ final class ReadCoordination {
         if (blocking != null) {
             blocking.failed(node);
         } else if (!decided && tally.verdict() == Verdict.IMPOSSIBLE) {
-            fail("Too few replicas answered");
+            fail("Too few replicas answered: " + shortfall());
         } else if (!decided) {
             askNext();
         }
@@ -324,7 +324,7 @@ final class ReadCoordination {
             tally.failedNodes().forEach(blocking::failed);
             blocking.start().onComplete(held -> complete(met), failure -> {
                 lastFailure = failure;
-                fail("The value could not be written to " + holders + " replicas");
+                fail("Read repair could not bring " + holders + " replicas up to date");
             });
         } else {
             complete(met);
@@ -363,7 +363,13 @@ final class ReadCoordination {
             answer.tryFail(LargeReads.tooLate(own.heldBack()));
             return;
         }
-        fail("The deadline passed before enough replicas answered");
+        fail("Timed out waiting for replicas to answer: " + shortfall());
+    }
+
+    private String shortfall() {
+        List<String> answeredBy = tally.answeredBy();
+        return "needed " + (quorum.isJoint() ? quorum.toString() : required) + ", got " + answeredBy.size()
+                + (answeredBy.isEmpty() ? "" : " (" + String.join(", ", answeredBy) + ")");
     }
 
     private void fail(String reason) {
@@ -375,10 +381,9 @@ final class ReadCoordination {
         List<String> answeredBy = tally.answeredBy();
         answer.tryFail(new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
-                reason + ": " + (quorum.isJoint() ? quorum.toString() : required) + " needed, " + answeredBy.size()
-                        + " answered " + answeredBy
-                        + (ownFailure == null ? "" : "; " + ownFailure.getMessage())
-                        + (lastFailure == null ? "" : "; last error: " + lastFailure.getMessage()),
+                reason
+                        + (ownFailure == null ? "" : ". " + ownFailure.getMessage())
+                        + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                 Map.of("required", required, "answered", answeredBy.size())));
     }
 }

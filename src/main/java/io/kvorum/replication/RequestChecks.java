@@ -28,7 +28,7 @@ final class RequestChecks {
                     code,
                     "The request needs " + required + " replicas, but the cluster has " + replicas.size()
                             + (replicas.size() == 1 ? " member" : " members")
-                            + "; add members or ask for a smaller quorum",
+                            + ". Add members or use a smaller quorum",
                     Map.of("required", required, "members", replicas.size()));
         }
         return quorum;
@@ -37,7 +37,7 @@ final class RequestChecks {
     void requireTime(long deadlineNanos) {
         if (ports.isOver(deadlineNanos)) {
             throw new KvorumException(
-                    FailureCode.DEADLINE_EXPIRED, "The deadline passed before this node began processing the request");
+                    FailureCode.DEADLINE_EXPIRED, "The request timed out before this node began processing it");
         }
     }
 

@@ -199,7 +199,7 @@ final class WriteCoordination {
     }
 
     private void expired() {
-        fail("The deadline passed before enough replicas acknowledged the write");
+        fail("Timed out waiting for replicas to acknowledge the write");
     }
 
     private void fail(String reason) {
@@ -215,10 +215,14 @@ final class WriteCoordination {
         }
         answer.tryFail(new KvorumException(
                 nowhere ? FailureCode.WRITE_QUORUM_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
-                reason + ": " + (quorum.isJoint() ? quorum.toString() : required) + " needed, " + acked.size()
-                        + " acked, failed: " + tally.failedNodes()
-                        + ", no response yet: " + tally.pending()
-                        + (lastFailure == null ? "" : "; last error: " + lastFailure.getMessage()),
+                reason + ": needed " + (quorum.isJoint() ? quorum.toString() : required) + ", got " + acked.size()
+                        + naming(". The write failed on ", tally.failedNodes())
+                        + naming(". No response yet from ", tally.pending())
+                        + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                 Map.of("required", required, "acked", acked.size(), "ackedBy", acked)));
+    }
+
+    private static String naming(String lead, List<String> nodes) {
+        return nodes.isEmpty() ? "" : lead + String.join(", ", nodes);
     }
 }

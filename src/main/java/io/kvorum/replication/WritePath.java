@@ -79,9 +79,9 @@ final class WritePath {
         if (aheadMillis > Math.min(Attempt.MOST_AHEAD_MILLIS, ports.millisUntil(request.deadlineNanos()))) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "The time in the write's id or window is " + aheadMillis
-                            + " ms ahead of the cluster's; set the client's clock, or take the time from the header "
-                            + Attempt.TIME_HEADER,
+                    "The timestamp in the write's id or retry window is " + aheadMillis
+                            + " ms ahead of the cluster's clock. Synchronize the client's clock (check NTP), or use the time in the "
+                            + Attempt.TIME_HEADER + " response header",
                     Map.of("aheadMillis", aheadMillis, "limitMillis", Attempt.MOST_AHEAD_MILLIS));
         }
         Promise<Void> due = Promise.promise();
@@ -187,11 +187,11 @@ final class WritePath {
 
     private static String whyReadFirst(WriteRequest request) {
         if (request.keepsExpiry()) {
-            return "A write with ttl=keep must first read the current expiry: ";
+            return "A write with ttl=keep must first read the current expiry, but the read failed. ";
         }
         return request.changesEnd()
-                ? "Changing the expiry must first read the current value: "
-                : "A delete without a context must first read the current value: ";
+                ? "Changing the expiry requires reading the current value, but the read failed. "
+                : "A delete without a context must first read the current value, but the read failed. ";
     }
 
     /** @throws KvorumException when there is no value, or more than the one that an end can belong to */
@@ -204,7 +204,8 @@ final class WritePath {
             throw new KvorumException(
                     FailureCode.TOO_MANY_SIBLINGS,
                     "The key has " + seen.versioned().values().size()
-                            + " siblings, each with its own expiry; write the value that you want to keep, with the context from a GET");
+                            + " siblings, each with its own expiry. Resolve them first by writing the value you want to keep,"
+                            + " with the context from a GET");
         }
         return change.repeating(only, seen.versioned());
     }
@@ -299,8 +300,8 @@ final class WritePath {
         if (reachable < required) {
             throw new KvorumException(
                     FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                    "The write needs " + required + " replicas, but only " + reachable + " can be reached; down: "
-                            + down,
+                    "The write needs " + required + " replicas, but only " + reachable + " can be reached. Not responding: "
+                            + String.join(", ", down),
                     Map.of("required", required, "reachable", reachable, "down", down));
         }
         if (quorum.isJoint()) {
@@ -313,8 +314,8 @@ final class WritePath {
         if (request.forwarded() && asOf.version() == 0) {
             throw new KvorumException(
                     FailureCode.UNAVAILABLE,
-                    "This node is not a replica of the key in its ring at epoch "
-                            + asOf.ring().epoch() + "; the sender's ring differs");
+                    "The write was forwarded to a node that is not a replica of the key (as of epoch "
+                            + asOf.ring().epoch() + "). The two nodes have different member lists");
         }
         List<String> live = replicas.nodes().stream()
                 .filter(ports.replicas()::admits)

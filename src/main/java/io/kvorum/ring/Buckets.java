@@ -21,7 +21,8 @@ public final class Buckets {
     /** @throws IllegalArgumentException when there would be more than {@link #MAX_COUNT}, or the width does not fit the ring */
     public Buckets(KeyRanges ranges, long width) {
         if (width < 1 || width > KeyHash.POSITIONS) {
-            throw new IllegalArgumentException("the width must be from 1 to " + KeyHash.POSITIONS + ", found " + width);
+            throw new IllegalArgumentException(
+                    "the bucket width must be between 1 and " + KeyHash.POSITIONS + ", got " + width);
         }
         this.ranges = ranges;
         this.width = width;
@@ -30,7 +31,7 @@ public final class Buckets {
             long next = firsts[range] + (ranges.end(range) - 1) / width - ranges.start(range) / width + 1;
             if (next > MAX_COUNT) {
                 throw new IllegalArgumentException(
-                        "the ranges make more than " + MAX_COUNT + " buckets; use a larger width");
+                        "the key ranges span more than " + MAX_COUNT + " buckets; use a larger width");
             }
             firsts[range + 1] = (int) next;
         }

@@ -139,7 +139,7 @@ public final class KeyRanges {
                 || IntStream.range(1, borders.length).anyMatch(i -> borders[i] <= borders[i - 1])
                 || !ranges.toString().equals(text)) {
             throw new IllegalArgumentException(
-                    "key ranges must be ascending positions on the ring, like 0-17,905-1200");
+                    "expected key ranges in ascending order, such as 0-17,905-1200");
         }
         return ranges;
     }
@@ -173,7 +173,7 @@ public final class KeyRanges {
             long last = size == 0 ? 0 : borders[size - 1];
             if (start < last || end <= start) {
                 throw new IllegalArgumentException(
-                        "ranges must be in ascending order, found " + start + "-" + end + " after " + last);
+                        "ranges must be in ascending order, got " + start + "-" + end + " after " + last);
             }
             if (size == 0 || start > last) {
                 borders = size < borders.length ? borders : Arrays.copyOf(borders, 2 * size);

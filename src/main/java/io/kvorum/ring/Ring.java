@@ -45,7 +45,7 @@ public final class Ring {
 
     private static List<Token> tokensOf(RingMembers members, int vnodes) {
         if (vnodes < 1) {
-            throw new IllegalArgumentException("A node needs at least 1 token, found " + vnodes);
+            throw new IllegalArgumentException("A node needs at least 1 token, got " + vnodes);
         }
         List<Token> tokens = new ArrayList<>(members.size() * vnodes);
         for (String node : members.ids()) {
@@ -108,7 +108,7 @@ public final class Ring {
     /** The preference list of a position. */
     public PreferenceList at(long position, int n) {
         if (n < 1) {
-            throw new IllegalArgumentException("A key needs at least 1 replica, found " + n);
+            throw new IllegalArgumentException("A key needs at least 1 replica, got " + n);
         }
         if (positions.length == 0) {
             return PreferenceList.EMPTY;

@@ -13,7 +13,7 @@ public record Token(long position, String node) implements Comparable<Token> {
     public Token {
         Objects.requireNonNull(node, "node");
         if (position < 0 || position >= KeyHash.POSITIONS) {
-            throw new IllegalArgumentException("A position must be in 0..2^32-1, found " + position);
+            throw new IllegalArgumentException("A ring position must be between 0 and 2^32-1, got " + position);
         }
     }
 

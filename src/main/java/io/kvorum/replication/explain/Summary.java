@@ -10,27 +10,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** An explanation in one sentence: whether the replicas agree, what a read would answer, and what will mend whom. */
+/** An explanation in brief: whether the replicas agree, what a read would answer, and what will mend whom. */
 final class Summary {
-    /** A value that the sentence can quote: short, on one line, and without invisible characters. */
+    /** A value that the summary can quote: short, on one line, and without invisible characters. */
     private static final Pattern QUOTABLE = Pattern.compile("[^\\p{C}\\p{Zl}\\p{Zp}]{0,40}");
 
     private Summary() {}
 
     static String of(Explanation told) {
-        Map<String, List<String>> alike = new LinkedHashMap<>();
+        Map<String, List<Replica>> alike = new LinkedHashMap<>();
         for (Replica replica : told.replicas()) {
             if (replica.state() != State.CURRENT) {
-                alike.computeIfAbsent(trouble(replica, told), trouble -> new ArrayList<>())
-                        .add(replica.id());
+                alike.computeIfAbsent(trouble(replica, told, false), trouble -> new ArrayList<>())
+                        .add(replica);
             }
         }
-        StringBuilder sentence = new StringBuilder(agreement(told)).append(": ").append(read(told));
-        alike.forEach((trouble, ids) -> sentence.append("; ")
-                .append(ids.size() == 1 ? "" : "each of ")
-                .append(String.join(", ", ids))
-                .append(trouble));
-        return sentence.append('.').toString();
+        StringBuilder text = new StringBuilder(agreement(told)).append(": ").append(read(told));
+        for (List<Replica> group : alike.values()) {
+            text.append(". ").append(names(group)).append(trouble(group.get(0), told, group.size() > 1));
+        }
+        return text.append('.').toString();
+    }
+
+    private static String names(List<Replica> group) {
+        List<String> ids = group.stream().map(Replica::id).toList();
+        int last = ids.size() - 1;
+        return (last == 0 ? "" : String.join(", ", ids.subList(0, last)) + " and ") + ids.get(last);
     }
 
     private static String agreement(Explanation told) {
@@ -55,12 +60,12 @@ final class Summary {
                 switch (told.read().outcome()) {
                     case VALUE -> "return " + value(values.get(0), told.merged());
                     case SIBLINGS -> "return " + values.size() + " siblings";
-                    case DELETED -> "find the key deleted";
-                    case EXPIRED -> "find the value expired";
+                    case DELETED -> "find that the key was deleted";
+                    case EXPIRED -> "find that the value has expired";
                     case ABSENT -> "find no value";
                     case UNAVAILABLE -> "fail for lack of a quorum";
                 };
-        return "a read would " + answer + (told.read().mayBeStale() ? ", unless only stale replicas respond" : "");
+        return "a read would " + answer + (told.read().mayBeStale() ? " unless it reaches only stale replicas" : "");
     }
 
     private static String value(Sibling value, Excerpt merged) {
@@ -74,18 +79,20 @@ final class Summary {
         return "a value of " + size + (size == 1 ? " byte" : " bytes");
     }
 
-    private static String trouble(Replica replica, Explanation told) {
+    private static String trouble(Replica replica, Explanation told, boolean several) {
+        String is = several ? " are" : " is";
+        String it = several ? "them" : "it";
         String state = replica.state() == State.STALE
-                ? " is stale"
-                : replica.silence().reason() == Reason.NOT_READY ? " is not ready" : " did not answer";
+                ? is + " stale"
+                : replica.silence().reason() == Reason.NOT_READY ? is + " not ready" : " did not answer";
         if (replica.mend() == null) {
             return state;
         }
         return state + ", and "
                 + switch (replica.mend()) {
-                    case HINT -> "a hint at " + keeper(replica, told) + " will repair it";
-                    case MOVE -> "the move will copy the key to it";
-                    case READ_REPAIR -> "the next read or anti-entropy will repair it";
+                    case HINT -> "a hint stored on " + keeper(replica, told) + " will repair " + it;
+                    case MOVE -> "the layout change will copy the key to " + it;
+                    case READ_REPAIR -> "the next read or anti-entropy will repair " + it;
                 };
     }
 

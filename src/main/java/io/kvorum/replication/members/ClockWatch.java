@@ -104,7 +104,7 @@ public final class ClockWatch implements TopologyListener {
     public void requireTimeForRound() {
         requireTime();
         if (isComparisonDue()) {
-            throw refusal("It has not yet compared its clock with the other members' clocks.");
+            throw refusal("It has not yet compared its time with the other members.");
         }
     }
 
@@ -117,7 +117,7 @@ public final class ClockWatch implements TopologyListener {
 
     /** With a code that earlier versions know, so that their nodes and clients try another node too. */
     private KvorumException refusal(String why) {
-        return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " cannot tell the time. " + why);
+        return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " cannot trust its clock. " + why);
     }
 
     /** Tells of a change of the clock's state; to be called now and then. */

@@ -148,12 +148,12 @@ public final class LevelWatch implements TopologyListener {
         List<String> reasons = levels.holdingBack(topology.memberIds(), level.number());
         return new KvorumException(
                 FailureCode.LEVEL_NOT_REACHED,
-                "The request needs cluster level " + level.number() + ", but the cluster is at level "
+                "The request needs protocol level " + level.number() + ", but the cluster is at level "
                         + levels.own().uses()
                         + (reasons.isEmpty()
-                                ? " and about to rise: try again"
+                                ? ". The level is about to be raised, so retry shortly"
                                 : ": " + String.join(", ", reasons)
-                                        + ". Start or upgrade these members, or remove their cluster.maxLevel"),
+                                        + ". Start or upgrade these members, or remove their cluster.maxLevel setting"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

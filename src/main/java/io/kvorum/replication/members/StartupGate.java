@@ -82,7 +82,7 @@ public final class StartupGate {
                 ? ended()
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY,
-                        "The node is new and has not heard from any member yet; its member list may be out of date")));
+                        "The node is new and has not heard from any member yet, so its member list may be out of date")));
     }
 
     private Future<Void> ended() {

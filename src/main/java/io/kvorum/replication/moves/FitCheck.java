@@ -21,7 +21,7 @@ final class FitCheck {
     /** For so long an answer holds. After a refusal, keys may have been deleted or a node restarted with more memory. */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final String ASKING = "Checking whether the nodes have room for the move";
+    private static final String ASKING = "Checking whether the nodes have enough space for the layout change";
 
     private final Membership membership;
     private final MovePorts ports;
@@ -55,9 +55,9 @@ final class FitCheck {
                             ? Future.succeededFuture(MovePlan.of(from, from.after(move), statuses))
                             : Future.failedFuture(new KvorumException(
                                     FailureCode.UNAVAILABLE,
-                                    "A move needs all its nodes, but there is no response from "
+                                    "The layout change needs every node, but there is no response from "
                                             + MovePlanner.names(silent)
-                                            + ". Start a node that is down, or remove it with kvorum cluster leave",
+                                            + ". Start any node that is down, or remove it with \"kvorum cluster leave\"",
                                     Map.of("nodes", silent)));
                 });
     }

@@ -32,7 +32,7 @@ public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List
             throw new KvorumException(
                     FailureCode.UNKNOWN_MEMBER,
                     "The cluster has no node named " + MovePlanner.names(unknown) + "; its nodes are "
-                            + topology.nodeIds() + ". Start a new node with --join first",
+                            + topology.nodeIds() + ". To add a node, start it with --join first",
                     Map.of("id", unknown.get(0)));
         }
         return new LayoutChange(

@@ -116,7 +116,7 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
                 nodes.stream().map(NodePlan::shortage).filter(Objects::nonNull).toList();
         return shortages.isEmpty()
                 ? null
-                : "The move does not fit: " + String.join("; ", shortages)
+                : "Not enough space for the layout change: " + String.join("; ", shortages)
                         + ". Give these nodes more memory or disk space, add nodes, or delete keys";
     }
 }

@@ -144,7 +144,8 @@ record MovePlanner(
         }
         if (!reports.votersAreMembers() || !reports.votersAreSettled()) {
             return new Wait(
-                    "The move is waiting until the voters match the members and have received their keys", List.of());
+                    "The layout change is waiting for the Paxos voters to catch up with the last membership change",
+                    List.of());
         }
         List<Member> joining = topology.joining().stream()
                 .filter(node -> canBegin(node.id()) && !wanted.leaving().contains(node.id()))
@@ -165,10 +166,10 @@ record MovePlanner(
 
     private static Wait awaiting(List<String> absent) {
         return new Wait(
-                "The move begins when all its nodes respond and have their key ranges; it is waiting for "
-                        + names(absent)
-                        + ". Start a node that is down, or remove it with kvorum cluster leave. kvorum cluster join adds a joining"
-                        + " node without a move",
+                "The layout change is waiting for " + names(absent)
+                        + " to respond or finish receiving keys. Start any node that is down, or remove it with"
+                        + " \"kvorum cluster leave\". To make a joining node a member immediately, run"
+                        + " \"kvorum cluster join\"",
                 absent);
     }
 
@@ -215,9 +216,9 @@ record MovePlanner(
         if (lacking > 0 && (n > present.n() || !leaving.isEmpty())) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "n=" + n + " needs " + n + (n == 1 ? " member" : " members") + ", but there would be " + ids.size()
-                            + ": start " + (lacking == 1 ? "one more node" : lacking + " more nodes")
-                            + " with --join, or ask for fewer copies with kvorum cluster set --n",
+                    "n=" + n + " needs " + n + (n == 1 ? " member" : " members") + ", but the cluster would have "
+                            + ids.size() + ". Start " + (lacking == 1 ? "one more node" : lacking + " more nodes")
+                            + " with --join, or lower the replication factor with \"kvorum cluster set --n\"",
                     Map.of("n", n, "members", ids.size(), LACKING, lacking));
         }
         ElectedLayout layout = topology.layout();
@@ -239,7 +240,7 @@ record MovePlanner(
         if (!nameless.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Zone-aware placement needs a zone for every node: start " + names(nameless)
+                    "Zone-aware placement needs a zone for every node. Start " + names(nameless)
                             + " with --set node.zone=NAME",
                     Map.of("nodes", nameless));
         }

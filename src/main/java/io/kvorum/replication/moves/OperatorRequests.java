@@ -102,8 +102,8 @@ final class OperatorRequests {
     private static KvorumException anotherChange() {
         return new KvorumException(
                 FailureCode.MEMBER_CONFLICT,
-                "Another layout change is in progress. Wait until kvorum cluster status shows none, or cancel it with kvorum cluster"
-                        + " set --cancel");
+                "Another layout change is in progress. Wait for it to finish (see \"kvorum cluster status\"), or cancel it"
+                        + " with \"kvorum cluster set --cancel\"");
     }
 
     /** A node that returns drops its records, which the members must not need any more. */
@@ -114,7 +114,7 @@ final class OperatorRequests {
                 throw new KvorumException(
                         FailureCode.NOT_READY,
                         node.id()
-                                + " has left, and the members may still need its keys. Try again when all members are up and have"
+                                + " cannot rejoin yet because the members may still need to copy its keys. Try again when all members are up and have"
                                 + " received their key ranges");
             }
             applied = applied.apply(node);
@@ -167,8 +167,8 @@ final class OperatorRequests {
                         time.millisUntil(deadlineNanos),
                         () -> end(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,
-                                "The voters did not agree on the change in time, but may still do so. kvorum cluster status"
-                                        + " shows what they are waiting for")));
+                                "Timed out waiting for the Paxos voters to agree on the layout change, which may still take"
+                                        + " effect. Run \"kvorum cluster status\" to check")));
         advance();
         ports.wakeVoters();
         return done.future().onComplete(ended -> alarm.cancel());

@@ -305,7 +305,7 @@ public final class KeyQueues {
             waiters.remove(waiter);
             waiter.turn.tryFail(new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Requests for this key run one at a time, and earlier ones took too long; try again later"));
+                    "Timed out waiting behind earlier requests for the same key; try again later"));
         });
         return waiter.turn.future().onSuccess(come -> alarm.cancel());
     }

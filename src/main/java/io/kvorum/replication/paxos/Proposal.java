@@ -161,7 +161,7 @@ final class Proposal implements Change {
     private static KvorumException crossed() {
         return new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "A concurrent write to the key overlapped this one, which may or may not have been applied first; read the key before"
-                        + " you retry");
+                "This write overlapped with another write to the same key, and may or may not have been applied. Read the key"
+                        + " before you retry");
     }
 }

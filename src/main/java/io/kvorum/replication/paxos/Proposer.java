@@ -78,8 +78,9 @@ public final class Proposer implements Rounds {
         if (settings.policy() != ConflictPolicy.LWW) {
             throw new KvorumException(
                     FailureCode.NEEDS_LWW,
-                    "Conditional writes, adds, takes, write ids and linearizable reads need conflicts=lww, but this cluster keeps"
-                            + " siblings; instead, write with the \"context\" from a GET, which preserves concurrent writes");
+                    "This cluster uses conflicts=siblings, but conditional writes, add and take operations, write ids and"
+                            + " linearizable reads need conflicts=lww. To avoid losing concurrent updates, write with the"
+                            + " \"context\" from a GET instead");
         }
     }
 

@@ -124,7 +124,7 @@ final class ReceiptAnswers {
         }
         throw new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "An earlier attempt of this write was applied, but the value that it returned was not kept, because it is larger than "
+                "An earlier attempt of this write was applied, but its result is no longer available because the value is larger than "
                         + LARGEST_VALUE + " bytes",
                 Map.of(Attempt.REPEATABLE, false));
     }

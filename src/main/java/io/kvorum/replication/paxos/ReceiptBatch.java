@@ -194,7 +194,8 @@ final class ReceiptBatch implements Change {
         if (known.checksum() != ReceiptAnswers.checksum(entry.request)) {
             entry.failure = new KvorumException(
                     FailureCode.ID_REUSED,
-                    "This id was already used for a different write to this key, so nothing was written; give each write a new id");
+                    "This write id was already used for a different write to this key, so nothing was written."
+                            + " Use a new id for each write");
             return;
         }
         entry.receipt = entry.made.stream()
@@ -223,16 +224,16 @@ final class ReceiptBatch implements Change {
     private KvorumException tooOld(Entry entry, long nowMillis) {
         long ageMillis = nowMillis - entry.birth().millis();
         String why = ageMillis > keepMillis
-                ? "The write's id is " + ageMillis + " ms old, and outcomes are kept for " + keepMillis
-                        + " ms (is the client's clock right?)"
-                : "A concurrent write to the key overlapped this one after its id was issued";
+                ? "The write id is " + ageMillis + " ms old, but write results are kept for only " + keepMillis
+                        + " ms (check the client's clock)"
+                : "Another write changed the key after this write's id was issued";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
                         FailureCode.ID_TOO_OLD,
                         why + ". This attempt was not applied; send the write again with a new id")
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
-                        why + ". An attempt may or may not have been applied; read the key to find out",
+                        why + ". The write may or may not have been applied; read the key to find out",
                         Map.of(Attempt.REPEATABLE, false));
     }
 
@@ -306,6 +307,6 @@ final class ReceiptBatch implements Change {
         write.answer()
                 .tryFail(new KvorumException(
                         mayBeWritten() ? FailureCode.OUTCOME_UNKNOWN : FailureCode.VOTERS_UNAVAILABLE,
-                        "The key's replicas could not vote: too few replicas answered in time"));
+                        "The Paxos round for this key failed. Too few replicas answered in time"));
     }
 }

@@ -63,7 +63,7 @@ final class RoundCoordination {
     private LookRepair repair;
 
     private int failedRounds;
-    private String obstacle = "too few replicas answered in time";
+    private String obstacle = "Too few replicas answered in time";
 
     /**
      * What all rounds of one coordinator have in common.
@@ -191,9 +191,9 @@ final class RoundCoordination {
         } else if (!quorum.isMetBy(ports.replicas()::admits)) {
             List<String> up =
                     quorum.nodes().stream().filter(ports.replicas()::admits).toList();
-            obstacle =
-                    (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the replicas " + quorum.replicas())
-                            + " are needed, but only " + up + " can be reached";
+            obstacle = "The round needs "
+                    + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the replicas " + quorum.replicas())
+                    + ", but " + (up.isEmpty() ? "none" : "only " + String.join(", ", up)) + " can be reached";
             giveUp(unavailable());
         } else {
             step.run();
@@ -425,10 +425,10 @@ final class RoundCoordination {
             repair.heard(node, vote);
         }
         if (vote.later() != null) {
-            obstacle = node + " has seen a later round or write, at " + vote.later();
+            obstacle = "Node " + node + " has seen a newer round or write (timestamp " + vote.later() + ")";
             shared.time().observe(vote.later());
         } else if (vote.failure() != null) {
-            obstacle = node + " said: " + vote.failure().getMessage();
+            obstacle = "Error from " + node + ": " + vote.failure().getMessage();
             // A hint of a combined step would spread a write that no majority may have promised.
             boolean isWrite = step.record() != null && !step.isCombined();
             if (isWrite && ReplicaFailures.isForLater(vote.failure()) && !isAlone()) {
@@ -501,7 +501,7 @@ final class RoundCoordination {
     }
 
     private KvorumException unavailable() {
-        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The key's replicas could not vote: " + obstacle);
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The Paxos round for this key failed. " + obstacle);
     }
 
     private void giveUp(KvorumException why) {

@@ -118,7 +118,8 @@ public final class OldRecords {
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The sender is no longer a member, and the record holds a value so old that it may have been deleted since");
+                    "The record was rejected because the sender is no longer a member and the value is so old that it may"
+                            + " already have been deleted");
         }
         return engine.merge(record);
     }

@@ -101,7 +101,7 @@ public final class Repair implements Subsystem {
     private Future<RecordWalk.Page> confirmedRecords(Predicate<String> wanted, String cursor) {
         return host.members().incarnations().isConfirmed()
                 ? host.storage().walk(wanted, cursor)
-                : Future.failedFuture("The node's records are not confirmed");
+                : Future.failedFuture("The node has not yet confirmed that its data is complete");
     }
 
     private Future<Boolean> giveAway(Replicas.Held held) {

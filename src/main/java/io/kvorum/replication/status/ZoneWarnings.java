@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Where the zones protect less than their names suggest. */
 public final class ZoneWarnings {
-    private static final String COMMAND = "kvorum cluster set --zones on";
+    private static final String COMMAND = "\"kvorum cluster set --zones on\"";
 
     private ZoneWarnings() {}
 
@@ -27,22 +27,22 @@ public final class ZoneWarnings {
         List<String> warnings = new ArrayList<>();
         for (String id : ring.nodes()) {
             if (named.containsKey(id) && !named.get(id).equals(placed.get(id))) {
-                warnings.add(id + " has node.zone=" + named.get(id) + ", but the ring places it in "
-                        + placed.getOrDefault(id, "no zone") + ". Correct the setting, or move the keys with " + COMMAND
-                        + ".");
+                warnings.add(id + " has node.zone=" + named.get(id) + ", but the current layout assigns it to "
+                        + placed.getOrDefault(id, "no zone") + ". Correct the setting, or run " + COMMAND
+                        + " to apply it and move the keys.");
             }
         }
         List<String> holdingQuorum = holdingQuorum(ring, placed);
         if (!holdingQuorum.isEmpty()) {
-            warnings.add("Most copies of some keys are in one zone: " + String.join(", ", holdingQuorum)
+            warnings.add("Some keys have a majority of their replicas in one zone: " + String.join(", ", holdingQuorum)
                     + ". Requests for these keys will fail if that zone goes down. Add nodes in another zone.");
         }
         List<String> holdingVoters =
                 holding(ring.nodes(), placed, (ring.nodes().size() + 1) / 2).toList();
         if (!holdingVoters.isEmpty()) {
             warnings.add(
-                    "At least half of the voters are in one zone: " + String.join(", ", holdingVoters)
-                            + ". If that zone goes down, the voters cannot follow a membership change. Add nodes in other zones.");
+                    "At least half of the Paxos voters are in one zone: " + String.join(", ", holdingVoters)
+                            + ". If that zone goes down, membership changes cannot complete. Add nodes in other zones.");
         }
         return warnings;
     }

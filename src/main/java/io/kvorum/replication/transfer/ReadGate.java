@@ -92,7 +92,7 @@ public final class ReadGate {
         return refusesWrites
                 ? new KvorumException(
                         FailureCode.NOT_READY,
-                        "Node " + self + " started from old data files and is still checking them: use another node")
+                        "Node " + self + " started from old data files and is still checking them. Use another node")
                 : null;
     }
 
@@ -165,7 +165,7 @@ public final class ReadGate {
         return new KvorumException(
                 FailureCode.NOT_READY,
                 "Node " + self
-                        + " has just started and is waiting for a member to confirm that its data is complete: start another"
-                        + " member");
+                        + " has just started and cannot serve reads until another member confirms that the node has not lost"
+                        + " data. Make sure that at least one other member is running");
     }
 }

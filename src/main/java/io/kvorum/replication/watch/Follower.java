@@ -156,7 +156,7 @@ final class Follower {
                 FailureCode.OVERLOADED,
                 hasBegun && view.marks().fresh() != null
                         ? "The client has not read all changes yet"
-                        : "The node is still comparing the watched keys with the other members");
+                        : "The node is still synchronizing the watched keys with the other members");
     }
 
     /** Says whether the follower has everything then. */

@@ -118,7 +118,7 @@ final class Mark {
 
     /** Fails the mark with NOT_READY. */
     void cancel() {
-        result.tryFail(new KvorumException(FailureCode.NOT_READY, "The members have changed"));
+        result.tryFail(new KvorumException(FailureCode.NOT_READY, "The cluster's membership has changed"));
     }
 
     /** Whether it still waits for members' answers, notices or sweeps. */
@@ -222,10 +222,10 @@ final class Mark {
             int required = layout.spec().monotonicR();
             result.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Too few members are available for the watch: " + required
-                            + " replicas of each key are needed, but only "
-                            + answered.keySet() + " responded"
-                            + (lastFailure == null ? "" : "; last error: " + lastFailure.getMessage()),
+                    "Too few members are available for the watch: each key needs " + required + " of its replicas, but "
+                            + (answered.isEmpty() ? "no member" : "only " + String.join(", ", answered.keySet()))
+                            + " responded"
+                            + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));
         }
     }
@@ -233,6 +233,6 @@ final class Mark {
     private void giveUp() {
         result.tryFail(new KvorumException(
                 FailureCode.OVERLOADED,
-                "The node has not caught up with the watched keys in " + LIMIT_MILLIS / 1_000 + " seconds"));
+                "The node could not synchronize the watched keys within " + LIMIT_MILLIS / 1_000 + " seconds"));
     }
 }

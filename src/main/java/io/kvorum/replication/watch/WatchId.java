@@ -93,7 +93,7 @@ public record WatchId(List<Position> positions, long endsMillis, long clockMilli
     private static KvorumException invalid() {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                "The event id is invalid, or belongs to a watch of other keys. Resume with the last id, unchanged, from a watch of the"
-                        + " same prefix or key, or start without one");
+                "The event id is invalid or belongs to a different watch. To resume, pass the last event id exactly as received"
+                        + " for the same prefix or key. To start over, omit the id");
     }
 }

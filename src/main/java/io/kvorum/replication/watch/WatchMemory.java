@@ -39,11 +39,9 @@ final class WatchMemory {
     KvorumException refusal(KeyFilter filter, int keys) {
         return new KvorumException(
                 FailureCode.PREFIX_TOO_LARGE,
-                "Watches on this node would exceed their memory limit of " + maxBytes
-                        + " bytes (limits.watchBytes, and at most a"
-                        + " sixteenth of the heap). There is no room for \"" + filter.prefix()
-                        + "\", which has at least " + keys
-                        + " keys. Watch fewer keys, or raise the limit",
+                "Not enough memory to watch \"" + filter.prefix() + "\", which has at least " + keys
+                        + " keys. Watches on this node are limited to " + maxBytes
+                        + " bytes (limits.watchBytes, capped at 1/16 of the heap). Watch fewer keys, or increase the limit",
                 Map.of("limit", maxBytes));
     }
 }

@@ -205,8 +205,8 @@ public final class Watches implements Subsystem, TopologyListener {
         int required = context.cluster().layout().spec().monotonicR();
         KvorumException why = new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
-                "Too few members are available for the watch: " + required
-                        + " replicas of each key are needed, but this node is isolated",
+                "Too few members are available for the watch: each key needs " + required
+                        + " of its replicas, but this node is isolated",
                 Map.of("required", required));
         allViews().forEach(view -> view.close(new WatchEvent.Stale(why)));
     }

@@ -18,7 +18,8 @@ final class Confirmation {
         String self = tally.own().voter().id();
         if (!members.contains(self)) {
             throw new KvorumException(
-                    FailureCode.MEMBER_CONFLICT, "Node " + self + " is not a member: ask a member to confirm");
+                    FailureCode.MEMBER_CONFLICT,
+                    "Node " + self + " is not a member. Run \"kvorum cluster confirm\" against a current member");
         }
         if (!tally.hasEnoughMembers(n)) {
             throw new KvorumException(
@@ -27,7 +28,7 @@ final class Confirmation {
         if (!tally.absentMembers().isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    StallReason.awaiting("A confirmation needs all members", tally.absentMembers())
+                    StallReason.awaiting("The confirmation needs all members", tally.absentMembers())
                             .text());
         }
         if (tally.isUpToDate() && tally.allHaveReceived()) {
@@ -41,8 +42,8 @@ final class Confirmation {
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Nothing was confirmed, because former voters are still running: " + StallReason.names(outside)
-                            + ". Add each back with kvorum cluster join, or stop it permanently");
+                    "Cannot confirm while former Paxos voters are still running: " + StallReason.names(outside)
+                            + ". Stop them permanently, or add them back with \"kvorum cluster join\"");
         }
         return true;
     }

@@ -80,7 +80,7 @@ final class Election {
                 if (granted.size() >= voters.majority()) {
                     majority.tryComplete(List.copyOf(granted));
                 } else if (voters.voters().size() - refused.size() < voters.majority()) {
-                    majority.tryFail("Ballot " + ballot + " was not granted by " + refused);
+                    majority.tryFail("Paxos ballot " + ballot + " was not accepted by " + refused);
                 }
             });
         }

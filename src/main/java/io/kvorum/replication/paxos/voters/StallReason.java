@@ -13,10 +13,11 @@ import java.util.List;
 record StallReason(String text, boolean mayPass) {
     static final StallReason STARTING =
             new StallReason("The node has just started and is waiting to hear from another member", true);
-    static final StallReason DISK = new StallReason("The node cannot write voters.json: free some disk space", false);
+    static final StallReason DISK =
+            new StallReason("The node cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
-            "permanently stop every node that is not a member, and run: kvorum cluster confirm";
+            "permanently stop every node that is not a member, then run \"kvorum cluster confirm\" to resume conditional writes";
 
     /**
      * Null when there is none.
@@ -30,12 +31,15 @@ record StallReason(String text, boolean mayPass) {
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
                     ? new StallReason(
-                            "There is no voter list, and a node that has left may have one: " + CONFIRM, false)
-                    : awaiting("The first voter list needs all members", tally.absentMembers());
+                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. To recover, "
+                                    + CONFIRM,
+                            false)
+                    : awaiting("The first election of Paxos voters needs all members", tally.absentMembers());
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "Another voter list is in use on " + names(tally.rivals()) + ". If this persists, " + CONFIRM,
+                    "A conflicting list of Paxos voters is in use on " + names(tally.rivals()) + ". If this persists, "
+                            + CONFIRM,
                     true);
         }
         if (!tally.isUpToDate()) {
@@ -46,18 +50,19 @@ record StallReason(String text, boolean mayPass) {
 
     static StallReason tooFew(StatusTally tally, int n) {
         return new StallReason(
-                "Conditional writes need " + VoterList.majorityOf(n) + " members with quorum.n = " + n
-                        + ", but the cluster has " + tally.own().members().size()
-                        + ": add a node with kvorum server --join",
+                "With quorum.n=" + n + ", a Paxos majority needs " + VoterList.majorityOf(n)
+                        + " members, but the cluster has only "
+                        + tally.own().members().size()
+                        + ". Add a node with \"kvorum server --join\"",
                 false);
     }
 
     static StallReason awaiting(String need, List<String> absent) {
         return new StallReason(
                 absent.isEmpty()
-                        ? need + ", and is in progress"
-                        : need + ", and is waiting for " + names(absent)
-                                + ": start each, or remove it with kvorum cluster leave",
+                        ? need + " and is in progress"
+                        : need + " and is waiting for " + names(absent)
+                                + ". Start any node that is down, or remove it with \"kvorum cluster leave\"",
                 true);
     }
 
@@ -65,15 +70,15 @@ record StallReason(String text, boolean mayPass) {
         VoterList voters = tally.lists().inForce();
         List<Voter> supporters = tally.supporters();
         if (supporters.size() >= voters.majority()) {
-            return awaiting("The next voter list needs its new members", tally.awaitedNewcomers());
+            return awaiting("The election of new Paxos voters needs all new members", tally.awaitedNewcomers());
         }
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
                 .toList();
         return new StallReason(
-                "The next voter list needs " + voters.majority() + " of the voters " + names(voters.ids())
-                        + ", and is waiting for " + described(tally, others)
-                        + ". Bring them back with their data. If you cannot, " + CONFIRM,
+                "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
+                        + names(voters.ids()) + "). Waiting for " + described(tally, others)
+                        + ". Start these nodes with their original data directories. If that is not possible, " + CONFIRM,
                 true);
     }
 
@@ -82,10 +87,10 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is receiving reserved keys from their former replicas"
+                "The node is still copying reserved keys (keys managed by Paxos) from their previous replicas"
                         + (gone.isEmpty() ? "" : ", and cannot get them from " + described(tally, gone))
                         + (troubles.isEmpty() ? "" : " (" + String.join("; ", troubles) + ")")
-                        + ". If most replicas of a key are lost, " + CONFIRM,
+                        + ". If a majority of a key's replicas are permanently lost, " + CONFIRM,
                 true);
     }
 
@@ -97,9 +102,9 @@ record StallReason(String text, boolean mayPass) {
 
     private static String fate(StatusTally tally, Voter voter) {
         if (!tally.answers(voter.id())) {
-            return "silent";
+            return "not responding";
         }
-        return tally.reportOf(voter) == null ? "lost its data" : "uses another voter list";
+        return tally.reportOf(voter) == null ? "data missing" : "has a different voter list";
     }
 
     static String names(List<String> ids) {

@@ -110,7 +110,7 @@ public final class VoteGate {
         View now = view();
         List<String> replicas = now == null ? null : now.replicas(key);
         if (replicas == null) {
-            throw watch.refuse("has no voters for the key");
+            throw watch.refuse("cannot start a Paxos round for this key");
         }
         return new Electorate(
                 now.list(),
@@ -122,10 +122,10 @@ public final class VoteGate {
     public KvorumException refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {
-            return watch.refuse("uses a different voter list than this round");
+            return watch.refuse("has a different list of Paxos voters than the coordinator");
         }
         if (!now.hasVote(key)) {
-            return watch.refuse("cannot vote on the key");
+            return watch.refuse("cannot vote in Paxos rounds for this key");
         }
         return readGate.refusal(key);
     }
