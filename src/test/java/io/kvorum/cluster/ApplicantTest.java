@@ -62,8 +62,9 @@ class ApplicantTest {
         assertThat(EMPTY.makesGrow(alone, 1, true)).isFalse();
         assertThat(EMPTY.makesGrow(THREE, 1, false)).isFalse();
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
-                .hasMessageContaining("cannot begin a move yet");
-        assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true)).hasMessageContaining("already has keys");
+                .hasMessageContaining("not ready for a layout change yet");
+        assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
+                .hasMessageContaining("cannot join with existing data");
     }
 
     @Test

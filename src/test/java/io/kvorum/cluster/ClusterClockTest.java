@@ -74,8 +74,9 @@ class ClusterClockTest {
                 .isEqualTo(new ClockStatus(
                         "wrong",
                         HOURS,
-                        "The node's clock is 7200 s ahead of most members, but clock.maxSkewMs allows only 10 s. The node uses their"
-                                + " time instead and has paused purging. Set its clock."));
+                        "The node's clock is 7200 s ahead of most members, but clock.maxSkewMs allows only 10 s. The node is using their"
+                                + " time instead, and has paused purging of deleted and expired keys."
+                                + " Synchronize its clock (check NTP)."));
     }
 
     @Test
@@ -86,7 +87,7 @@ class ClusterClockTest {
         setOwn(-HOURS);
 
         assertThat(clock.wallMillis()).isEqualTo(trueTime());
-        assertThat(clock.status().detail()).contains("jumped 7200 s back");
+        assertThat(clock.status().detail()).contains("jumped 7200 s backward");
         setOwn(0);
         assertThat(clock.state()).isEqualTo(ClockState.UNCONFIRMED);
     }

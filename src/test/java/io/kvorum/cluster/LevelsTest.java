@@ -74,10 +74,10 @@ class LevelsTest {
         assertThat(levels.holdingBack(members, 2))
                 .containsExactly(
                         "node2 runs a version that supports only level 1",
-                        "node3 is held at level 1 by its cluster.maxLevel",
-                        "node5 has not reported its level yet");
+                        "node3 is limited to level 1 by cluster.maxLevel",
+                        "node5 has not reported its protocol level yet");
         assertThat(levels.holdingBack(List.of("node1", "node4", "node6"), 2))
-                .containsExactly("node4 is about to switch");
+                .containsExactly("node4 is about to switch levels");
     }
 
     @Test

@@ -31,7 +31,7 @@ class ExplainTest extends NodesTest {
 
         awaitSummary(
                 "node2",
-                "The replicas differ: a read would return a value of 200000 bytes; node3 is stale, and a hint at node1 will repair it.");
+                "The replicas differ: a read would return a value of 200000 bytes. node3 is stale, and a hint stored on node1 will repair it.");
         JsonObject value = explain("node1")
                 .getJsonObject("merged")
                 .getJsonArray("siblings")
@@ -43,8 +43,8 @@ class ExplainTest extends NodesTest {
         nodes.stop("node3");
         awaitSummary(
                 "node2",
-                "2 of 3 replicas answered, and they agree: a read would return a value of 200000 bytes; node3 did not answer, and a"
-                        + " hint at node1 will repair it.");
+                "2 of 3 replicas answered, and they agree: a read would return a value of 200000 bytes. node3 did not answer, and a"
+                        + " hint stored on node1 will repair it.");
         assertThat(explain("node2")
                         .getJsonArray("hintsUnknown")
                         .getJsonObject(0)

@@ -68,8 +68,8 @@ class LevelNodesTest extends NodesTest {
         nodes.start(3);
         awaitAllUse(HIGHEST);
         assertThatThrownBy(() -> nodes.with("cluster.maxLevel=1").join("node4", "node2"))
-                .hasStackTraceContaining("This cluster requires level " + HIGHEST
-                        + ", but node4 supports only level 1: remove cluster.maxLevel from the settings of node4");
+                .hasStackTraceContaining("This cluster requires protocol level " + HIGHEST
+                        + ", but node4 supports only level 1. Remove the cluster.maxLevel setting on node4");
         assertThat(nodes.node("node1").memberIds()).isEqualTo(ALL);
     }
 
@@ -91,7 +91,7 @@ class LevelNodesTest extends NodesTest {
     private static void assertRefused(Future<?> answer) {
         assertThatThrownBy(() -> Futures.await(answer))
                 .hasStackTraceContaining(
-                        "needs cluster level 2, but the cluster is at level 1: node1 is held at level 1 by its cluster.maxLevel, node2"
-                                + " is held");
+                        "needs protocol level 2, but the cluster is at level 1: node1 is limited to level 1 by cluster.maxLevel, node2"
+                                + " is limited");
     }
 }

@@ -24,7 +24,7 @@ class JointQuorumTest {
         assertThat(joint.isMetBy(ids("acd")::contains)).isTrue();
         assertThat(joint.isMetBy(ids("abc")::contains)).isFalse();
         assertThat(joint.isMetBy(ids("cde")::contains)).isFalse();
-        assertThat(joint).hasToString("2 of [a, b, c] and, for the move, 2 of [c, d, e]");
+        assertThat(joint).hasToString("2 of [a, b, c] in the current layout and 2 of [c, d, e] in the new layout");
     }
 
     @Test

@@ -36,7 +36,7 @@ class QuorumLevelTest {
         assertThatThrownBy(() -> QuorumLevel.parse(level).resolve(n))
                 .isInstanceOfSatisfying(KvorumException.class, e -> {
                     assertThat(e.code()).isEqualTo(FailureCode.INVALID_QUORUM);
-                    assertThat(e.getMessage()).contains(level).contains(" " + n + " replicas");
+                    assertThat(e.getMessage()).contains("got " + level).contains("replication factor (" + n + ")");
                     assertThat(e.facts())
                             .containsEntry("required", Integer.parseInt(level))
                             .containsEntry("n", n);

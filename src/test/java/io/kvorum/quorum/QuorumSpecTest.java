@@ -19,12 +19,12 @@ class QuorumSpecTest {
     void an_impossible_number_is_refused_by_name() {
         assertThatThrownBy(() -> new QuorumSpec(0, 1, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("n, the number of replicas");
+                .hasMessageContaining("n (the replication factor)");
         assertThatThrownBy(() -> new QuorumSpec(3, 4, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("w must be between 1 and n = 3, found 4");
+                .hasMessage("w must be between 1 and n (3), got 4");
         assertThatThrownBy(() -> new QuorumSpec(3, 0, 1)).hasMessageStartingWith("w must");
-        assertThatThrownBy(() -> new QuorumSpec(3, 1, 4)).hasMessage("r must be between 1 and n = 3, found 4");
+        assertThatThrownBy(() -> new QuorumSpec(3, 1, 4)).hasMessage("r must be between 1 and n (3), got 4");
         assertThatThrownBy(() -> new QuorumSpec(3, 1, 0)).hasMessageStartingWith("r must");
     }
 }

@@ -153,7 +153,7 @@ class MixedClusterIT {
 
             cluster.launch(release.jar(), 3);
             await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.log(3))
-                    .contains("install version " + BuildVersion.read() + " or newer on node3"));
+                    .contains("Upgrade node3 to version " + BuildVersion.read() + " or later"));
             assertThat(cluster.api(2).put("text", "Ada", "?w=all").status()).isNotEqualTo(200);
             assertThat(cluster.api(2).get("session").value()).isEqualTo("Ada");
 

@@ -128,7 +128,7 @@ class ForwardTest {
         node4.replicas.markDown("node3");
         Future<WriteAnswer> write = node4.write();
 
-        assertThat(exception(write)).hasMessageContaining("all are down");
+        assertThat(exception(write)).hasMessageContaining("all of them are down");
         assertThat(failure(write)).isEqualTo(FailureCode.WRITE_QUORUM_UNAVAILABLE);
     }
 

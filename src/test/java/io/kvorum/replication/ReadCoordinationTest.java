@@ -284,7 +284,7 @@ class ReadCoordinationTest {
         node.time.advance(1);
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
-        assertThat(exception(read)).hasMessageContaining("2 needed, 1 answered [node1]");
+        assertThat(exception(read)).hasMessageContaining("needed 2, got 1 (node1)");
         assertThat(node.time.timers()).isZero();
     }
 

@@ -94,7 +94,9 @@ class WriteCoordinationTest {
         KvorumException failure = exception(write);
         assertThat(failure.code()).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(failure.facts()).containsEntry("required", 2).containsEntry("acked", 0);
-        assertThat(failure).hasMessageContaining("[node2, node3]").hasMessageContaining("node3 said unavailable");
+        assertThat(failure)
+                .hasMessageContaining("failed on node2, node3")
+                .hasMessageContaining("node3 said unavailable");
         assertThat(node.time.timers()).isZero();
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");
     }
@@ -216,7 +218,7 @@ class WriteCoordinationTest {
 
         node.time.advance(1);
 
-        assertThat(exception(write)).hasMessageContaining("no response yet: [node2, node3]");
+        assertThat(exception(write)).hasMessageContaining("No response yet from node2, node3");
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(node.time.timers()).isZero();
     }
@@ -280,7 +282,7 @@ class WriteCoordinationTest {
         node.replicas.markDown("node3");
         Future<WriteAnswer> write = node.write();
 
-        assertThat(exception(write)).hasMessageContaining("down: [node2, node3]");
+        assertThat(exception(write)).hasMessageContaining("Not responding: node2, node3");
         assertThat(failure(write)).isEqualTo(FailureCode.WRITE_QUORUM_UNAVAILABLE);
         assertThat(node.replicas.mints()).isZero();
     }

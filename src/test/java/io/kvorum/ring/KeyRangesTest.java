@@ -49,6 +49,6 @@ class KeyRangesTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "2-1", "1-2,2-3", "1,2", "-1", "0-4294967297", "a-b", "1-2,"})
     void other_texts_are_refused(String text) {
-        assertThatThrownBy(() -> KeyRanges.parse(text)).hasMessageContaining("ascending positions");
+        assertThatThrownBy(() -> KeyRanges.parse(text)).hasMessageContaining("key ranges in ascending order");
     }
 }

@@ -501,7 +501,7 @@ final class RoundCoordination {
     }
 
     private KvorumException unavailable() {
-        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The Paxos round for this key failed. " + obstacle);
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The Paxos round for this key did not complete. " + obstacle);
     }
 
     private void giveUp(KvorumException why) {

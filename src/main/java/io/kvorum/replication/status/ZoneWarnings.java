@@ -42,7 +42,7 @@ public final class ZoneWarnings {
         if (!holdingVoters.isEmpty()) {
             warnings.add(
                     "At least half of the Paxos voters are in one zone: " + String.join(", ", holdingVoters)
-                            + ". If that zone goes down, membership changes cannot complete. Add nodes in other zones.");
+                            + ". If that zone goes down, new voters cannot be elected after a membership change. Add nodes in other zones.");
         }
         return warnings;
     }

@@ -582,12 +582,12 @@ class InternalRoutesTest {
         RawHttp.Answer released = api.send("GET", "/internal/topology", CLUSTER, "kvorum", "X-Kvorum-Node", "node4");
         assertProblem(released, 403, "foreign_cluster");
         assertThat(released.json().getString("detail"))
-                .isEqualTo("This cluster requires level 2, but node4 supports only level 1: install version "
-                        + BuildVersion.read() + " or newer on node4");
+                .isEqualTo("This cluster requires protocol level 2, but node4 supports only level 1. Upgrade node4 to version "
+                        + BuildVersion.read() + " or later");
 
         String[] held = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=1,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", held).json().getString("detail"))
-                .endsWith("node4 supports only level 1: remove cluster.maxLevel from the settings of node4");
+                .endsWith("node4 supports only level 1. Remove the cluster.maxLevel setting on node4");
 
         String[] ready = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=2,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", ready).status()).isEqualTo(204);
@@ -603,7 +603,7 @@ class InternalRoutesTest {
         RawHttp.Answer released = api.sendBody(
                 "POST", "/cluster/join", body, "Content-Type", "application/json", "X-Kvorum-Node", "node4");
         assertThat(released.status()).isEqualTo(403);
-        assertThat(released.json().getString("detail")).contains("install version");
+        assertThat(released.json().getString("detail")).contains("Upgrade node4 to version");
         assertThat(api.asked).isEmpty();
     }
 

@@ -96,7 +96,7 @@ class ExplainerTest {
         hold(OLD, "c");
         assertThat(explain().summary())
                 .isEqualTo(
-                        "The replicas differ: a read would return \"green\"; c is stale, and the next read or anti-entropy will repair"
+                        "The replicas differ: a read would return \"green\". c is stale, and the next read or anti-entropy will repair"
                                 + " it.");
         assertThat(calls).containsExactlyInAnyOrder("look", "fetch");
     }
@@ -107,14 +107,16 @@ class ExplainerTest {
         hints.put("a", Future.succeededFuture(Map.of("c", OLD.maxTimestamp())));
         assertThat(explain().summary()).doesNotContain("hint");
         hints.put("b", Future.succeededFuture(Map.of("c", NEW.maxTimestamp())));
-        assertThat(explain().summary()).endsWith("c is stale, and a hint at b will repair it.");
+        assertThat(explain().summary()).endsWith("c is stale, and a hint stored on b will repair it.");
         assertThat(explain().hints()).hasSize(2);
     }
 
     @Test
     void stale_replicas_that_make_a_quorum_may_answer_a_read() {
         hold(NEW, "a");
-        assertThat(explain().summary()).contains("\"green\", unless only stale replicas respond; each of ");
+        assertThat(explain().summary())
+                .contains("\"green\" unless it reaches only stale replicas. ")
+                .containsPattern("[bc] and [bc] are stale, and .* will repair them");
     }
 
     @Test
@@ -123,7 +125,7 @@ class ExplainerTest {
         held.put("c", failure(FailureCode.NOT_READY));
         hints.put("b", failure(FailureCode.NO_SUCH_ROUTE));
         assertThat(explain().summary())
-                .isEqualTo("2 of 3 replicas answered, and they agree: a read would return \"green\"; c is not ready.");
+                .isEqualTo("2 of 3 replicas answered, and they agree: a read would return \"green\". c is not ready.");
         assertThat(explain().hintsUnknown().get("b").reason()).isEqualTo(Reason.OLDER_VERSION);
         held.put("b", failure(FailureCode.UNAVAILABLE));
         assertThat(explain().read().outcome()).isEqualTo(Outcome.UNAVAILABLE);
@@ -134,7 +136,7 @@ class ExplainerTest {
     void a_key_without_a_value_is_absent_deleted_or_expired() {
         assertThat(explain().read().outcome()).isEqualTo(Outcome.ABSENT);
         hold(written(NEW, 3, null), "a", "b");
-        assertThat(explain().summary()).isEqualTo("All 3 replicas agree: a read would find the key deleted.");
+        assertThat(explain().summary()).isEqualTo("All 3 replicas agree: a read would find that the key was deleted.");
         Attributes ended = Expiry.at(5).beside(Attributes.NONE, 0);
         hold(
                 NEW.write(new Dot("a@1", 3), HybridTimestamp.ofMillis(3), null, Value.text("gone"), ended, policy),
@@ -142,7 +144,7 @@ class ExplainerTest {
                 "b");
         hold(NEW, "c");
         assertThat(explain().summary())
-                .startsWith("The replicas differ: a read would find the value expired; c is stale");
+                .startsWith("The replicas differ: a read would find that the value has expired. c is stale");
     }
 
     @Test
@@ -153,7 +155,7 @@ class ExplainerTest {
                 Versioned.empty()
                         .write(new Dot("c@1", 1), HybridTimestamp.ofMillis(1), null, Value.text("blue"), policy),
                 "c");
-        assertThat(explain().summary()).contains("a read would return 2 siblings, unless");
+        assertThat(explain().summary()).contains("a read would return 2 siblings unless");
         assertThat(explain().in(Explanation.State.STALE)).hasSize(3);
     }
 
@@ -181,7 +183,7 @@ class ExplainerTest {
         hold(NEW, "a", "b");
         assertThat(explain().replicas()).map(Replica::id).startsWith("a").hasSize(3);
         assertThat(explain().next().replicas()).hasSize(3);
-        assertThat(explain().summary()).endsWith("c is stale, and the move will copy the key to it.");
+        assertThat(explain().summary()).endsWith("c is stale, and the layout change will copy the key to it.");
         held.put("b", failure(FailureCode.UNAVAILABLE));
         held.put("c", failure(FailureCode.UNAVAILABLE));
         assertThat(explain().read().outcome()).isEqualTo(Outcome.UNAVAILABLE);

@@ -40,7 +40,7 @@ class LayoutRequestTest {
                 .hasMessageContaining("at least 1");
         assertThatThrownBy(() -> quorum(null, 4, null))
                 .isInstanceOf(KvorumException.class)
-                .hasMessageContaining("n = 3, found 4");
+                .hasMessageContaining("n (3), got 4");
     }
 
     @Test

@@ -94,7 +94,7 @@ class MovePlannerTest {
     void a_lone_member_waits_for_as_many_nodes_as_the_newcomers_expect_unless_it_was_told_its_n() {
         present = QuorumSpec.majoritiesOf(1);
 
-        assertThat(waited(applied(founded("a"), "b")).detail()).contains("start one more node");
+        assertThat(waited(applied(founded("a"), "b")).detail()).contains("Start one more node");
         assertThat(begun(applied(founded("a"), "bc")).quorum()).isEqualTo(Rings.USUAL);
 
         takesNewcomersQuorum = false;
@@ -139,7 +139,7 @@ class MovePlannerTest {
         Topology renamed =
                 naming(switched(moving(named, begun(wanting(named, zonesOn)).members(), null)), "a", "typo");
 
-        assertThat(waited(applied(renamed, "c")).detail()).contains("start c with --set node.zone=NAME");
+        assertThat(waited(applied(renamed, "c")).detail()).contains("Start c with --set node.zone=NAME");
         assertThat(begun(naming(applied(renamed, "c"), "c", "north")).members().zones())
                 .isEqualTo(Map.of("a", "east", "b", "west", "c", "north"));
         assertThat(begun(wanting(renamed, zonesOn)).members().zones()).containsEntry("a", "typo");

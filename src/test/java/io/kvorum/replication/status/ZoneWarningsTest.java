@@ -26,7 +26,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 b1 c1", false))
                 .singleElement()
                 .asString()
-                .endsWith("Run kvorum cluster set --zones on.");
+                .endsWith("Run \"kvorum cluster set --zones on\".");
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", false).ring(), Map.of("a1", "a", "b1", "b")))
                 .singleElement()
                 .asString()
@@ -38,7 +38,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 a2 b1", true))
                 .first()
                 .asString()
-                .startsWith("Most copies of some keys are in one zone: a.");
+                .startsWith("Some keys have a majority of their replicas in one zone: a.");
     }
 
     @Test
@@ -46,7 +46,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 a2 b1 c1", true))
                 .singleElement()
                 .asString()
-                .startsWith("At least half of the voters are in one zone: a.");
+                .startsWith("At least half of the Paxos voters are in one zone: a.");
     }
 
     @Test
@@ -54,6 +54,6 @@ class ZoneWarningsTest {
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", true).ring(), Map.of("a1", "a", "b1", "typo")))
                 .singleElement()
                 .asString()
-                .startsWith("b1 has node.zone=typo, but the ring places it in b.");
+                .startsWith("b1 has node.zone=typo, but the current layout assigns it to b.");
     }
 }

@@ -165,7 +165,7 @@ class ClockSchedulesTest {
         assertThat(answer.cause())
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.UNAVAILABLE))
-                .hasMessageContaining("cannot tell the time");
+                .hasMessageContaining("cannot trust its clock");
     }
 
     private void assertGoesByTheRightTime(SimNode node) {

@@ -132,10 +132,10 @@ class MemberSchedulesTest {
     @Test
     void from_one_member_to_three_each_list_needs_both_of_two() {
         script = new MemberScript(1, 3, SimBuild.TODAY);
-        assertThat(script.create(1, KEY, "early")).contains("unavailable", "add members");
-        assertThat(script.confirm(1)).contains("member_conflict", "need 2 members");
+        assertThat(script.create(1, KEY, "early")).contains("unavailable", "Add members");
+        assertThat(script.confirm(1)).contains("member_conflict", "needs 2 members");
         script.join(1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "first voter list", "node2");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "first election of Paxos voters", "node2");
         script.start(2);
         script.awaitVoters(1, 2);
         assertThat(script.create(1, KEY, "first")).isEqualTo("created");
@@ -144,7 +144,8 @@ class MemberSchedulesTest {
         script.join(1, 3);
         script.start(3);
         script.pass(1_000);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 2 of the voters node1, node2", "node2 (silent)");
+        assertThat(script.read(1, KEY))
+                .contains(REFUSED, "requires 2 of the current voters (node1, node2)", "node2 (not responding)");
         script.start(2);
         assertValueStandsAmong(1, 2, 3);
     }
@@ -240,7 +241,7 @@ class MemberSchedulesTest {
     void one_of_two_that_leaves_and_still_runs_elects_its_successor() {
         startWithValue(2);
         script.leave(1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "need 2 members");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 2 members");
         assertThat(script.lists(1).name()).isEqualTo("0.1");
         script.start(3);
         assertValueStandsAmong(1, 3);
@@ -301,7 +302,7 @@ class MemberSchedulesTest {
         assertThat(script.create(5, KEY, "first")).isEqualTo("created");
         for (int at : List.of(3, 4, 6)) {
             assertThat(script.create(at, KEY, "second")).startsWith(REFUSED);
-            assertThat(script.read(at, KEY)).contains(REFUSED, "needs 2 of the voters");
+            assertThat(script.read(at, KEY)).contains(REFUSED, "requires 2 of the current voters");
         }
     }
 
@@ -312,8 +313,8 @@ class MemberSchedulesTest {
         script.drop("[12]>[34] .*|[34]>[12] .*");
         script.leave(1, 3, 4);
         script.leave(3, 1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 3 of the voters");
-        assertThat(script.read(3, KEY)).contains(REFUSED, "needs 3 of the voters");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "requires 3 of the current voters");
+        assertThat(script.read(3, KEY)).contains(REFUSED, "requires 3 of the current voters");
         if (confirmed) {
             script.kill(3, 4);
             assertThat(script.confirm(1)).isEqualTo("confirmed");
@@ -459,7 +460,7 @@ class MemberSchedulesTest {
         script.drop("");
         script.pass(3_000);
         assertThat(script.lists(1).name()).isEqualTo("0.1");
-        assertThat(script.status(2).detail()).contains("free some disk space");
+        assertThat(script.status(2).detail()).contains("Free up disk space");
         script.node(2).disk().limitTo(Long.MAX_VALUE);
         assertValueStandsAmong(1, 2);
     }

@@ -95,7 +95,7 @@ class ReadinessSchedulesTest {
         List<Future<?>> writes =
                 Stream.<Future<?>>generate(this::beginWrite).limit(100).toList();
         script.pass(100);
-        assertThat(writes).allSatisfy(write -> assertThat(write.cause()).hasMessageContaining("down: "));
+        assertThat(writes).allSatisfy(write -> assertThat(write.cause()).hasMessageContaining("Not responding: "));
         assertThat(script.calls()).hasSizeLessThan(10);
     }
 
@@ -106,7 +106,7 @@ class ReadinessSchedulesTest {
         script.pass(40_000);
         Future<?> write = beginWrite();
         script.pass(15);
-        assertThat(write.cause()).hasMessageContaining("down: ");
+        assertThat(write.cause()).hasMessageContaining("Not responding: ");
     }
 
     @Test
