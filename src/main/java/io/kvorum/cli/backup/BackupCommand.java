@@ -132,11 +132,11 @@ public final class BackupCommand extends ClientCommand {
     private void toDirectory() {
         if (directory.isEmpty() || !file.equals(STANDARD_OUTPUT)) {
             throw usage(
-                    "--dir requires a directory and cannot be combined with FILE, because the file name is generated");
+                    "--dir requires a directory and cannot be combined with FILE. The backup is named automatically");
         }
         if (partial) {
-            throw usage("--partial cannot be combined with --dir, because rotation could then delete a complete"
-                    + " backup. Specify FILE instead");
+            throw usage("--partial cannot be combined with --dir, because a partial backup could rotate out a complete"
+                    + " one. Specify FILE instead");
         }
         int count = Objects.requireNonNullElse(keep, DEFAULT_KEEP);
         if (count < 1) {
@@ -207,7 +207,7 @@ public final class BackupCommand extends ClientCommand {
                     FailureCode.FORBIDDEN.code(),
                     "A backup must read all keys" + Writing.under(prefix)
                             + ", but this account may read only some. Use an account created with --read '" + prefix
-                            + "', or a --prefix that the current account may read");
+                            + "', or choose a --prefix that this account may read");
         });
         if (partial) {
             cluster.acceptTooFewReplicas();
@@ -238,7 +238,7 @@ public final class BackupCommand extends ClientCommand {
     private static void requireSame(Origin before, Origin after) throws IOException {
         if (before.isKnown() && after.isKnown() && !before.equals(after)) {
             throw new IOException(
-                    "the cluster's id changed from " + before.id() + " to " + after.id()
+                    "the cluster id changed from " + before.id() + " to " + after.id()
                             + " during the backup. Check that no node has lost its data, and that all --server"
                             + " addresses belong to the same cluster");
         }

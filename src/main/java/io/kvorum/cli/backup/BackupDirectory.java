@@ -242,7 +242,7 @@ final class BackupDirectory {
                             ? "backups of other or unknown clusters are never removed automatically (" + others
                                     + " in this directory). Run \"kvorum backups list\" and delete any you no longer"
                                     + " need"
-                            : "old backups were not removed, because GET /cluster/ranges returned no cluster id."
+                            : "old backups were not removed, because the node did not report its cluster id."
                                     + " Upgrade the nodes. Until then, delete old backups manually");
         }
     }

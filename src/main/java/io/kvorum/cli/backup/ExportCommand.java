@@ -113,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
                     .tell("warning: " + file
-                            + " is missing keys that sort before its first key. If the export was started with a"
-                            + " different --prefix, export again without --resume");
+                            + " is missing keys, because the cluster has keys that sort before the file's first key."
+                            + " If the export was started with a different --prefix, export again without --resume");
         }
     }
 

@@ -103,7 +103,7 @@ public final class RestoreCommand extends ClientCommand {
             long unused = backup.verify();
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
-                        "Nothing was written, because the backup is partial and --partial was not given");
+                        "Nothing was written, because the backup is partial (use --partial to restore it anyway)");
             }
         }
     }
@@ -148,9 +148,9 @@ public final class RestoreCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
-                    "Nothing was written: this account may read only some keys, so it cannot check that"
-                            + " the cluster is empty. Use an account created with --read '' --write '', a --prefix"
-                            + " that the current account may read, or --overwrite");
+                    "Nothing was written. This account may read only some keys, so it cannot check that"
+                            + " the cluster is empty. Use an account created with --read '' --write '', choose a"
+                            + " --prefix that this account may read, or add --overwrite to skip the check");
         }
     }
 
@@ -163,7 +163,7 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     private String forecast(ImportRun run) {
-        String existing = (missingOnly ? ", keep " : ", replacing ") + run.existing() + " that had a value";
+        String existing = (missingOnly ? ", keep " : ", replacing ") + run.existing() + " already in the cluster";
         return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
                 + (run.existing() == 0 ? "" : existing)
                 + (run.ended() == 0 ? "" : ", and skip " + run.ended() + " that had expired");

@@ -28,7 +28,7 @@ public final class Writing {
     /** How many keys were written, and how many skipped. */
     static String outcome(ImportRun run) {
         return keys(run.keys())
-                + (run.existing() == 0 ? "" : ", kept " + run.existing() + " that had a value")
+                + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
                 + (run.ended() == 0 ? "" : ", and skipped " + run.ended() + " that had expired");
     }
 

@@ -165,7 +165,7 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after losing a majority of the Paxos voters (the nodes that decide them).",
+                "Resume conditional writes after losing a majority of the nodes that vote on them (the Paxos voters).",
                 "Run this only if every node outside the member list is stopped and will never restart with its data."
                         + " If such a node does run, two conflicting conditional writes can both succeed."
             },

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Change N, W, R, zones or members without downtime.",
             "The nodes copy keys to their new replicas, then switch to the new layout. All nodes must be up. Safe to"
-                    + " repeat. With --wait, the command retries while a node is down or has not yet asked to join."
+                    + " repeat. With --wait, retries until all nodes are up and new nodes have asked to join."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -86,9 +86,9 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the deployed nodes as id=host:port,id=host:port, for deployment tools that use"
-                    + " --keep. The command succeeds without contacting the cluster if --keep includes all of these"
-                    + " nodes, or if the file is missing but its directory exists.")
+            description = "For deployment tools: a file listing the deployed nodes as id=host:port,id=host:port. If"
+                    + " --keep includes all of them, the command succeeds without contacting the cluster. A missing"
+                    + " file counts as empty if its directory exists.")
     private String peersFile;
 
     @Option(

@@ -167,8 +167,8 @@ public final class StatusCommand extends ClientCommand {
                 .collect(Collectors.joining("; "));
         return byDigest.size() < 2
                 ? ""
-                : "%n%nAccount settings differ between nodes (digests: %s). Give all nodes the same"
-                        + " access.accountsFile and jwt settings."
+                : ("%n%nAccount settings differ between nodes (digests: %s). Give all nodes the same"
+                                + " access.accountsFile and jwt settings.")
                         .formatted(groups);
     }
 

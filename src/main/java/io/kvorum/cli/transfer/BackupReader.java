@@ -48,7 +48,7 @@ public final class BackupReader implements Items {
             throw new DamagedException("the file is not a backup. Use \"kvorum import\" for other formats");
         }
         if (!header.startsWith(begins + BackupForm.VERSION + ",")) {
-            throw new DamagedException("the backup was written by a newer version of kvorum");
+            throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
         }
         check(first);
         count(first);

@@ -57,6 +57,9 @@ final class ConsulItems extends RecordItems {
 
     @Override
     public List<String> warnings() {
-        return flagged == 0 ? List.of() : List.of("Consul flags are not imported; keys that had flags: " + flagged);
+        return flagged == 0
+                ? List.of()
+                : List.of("dropped the Consul flags of " + flagged + (flagged == 1 ? " key" : " keys")
+                        + ", because Kvorum does not support flags");
     }
 }

@@ -148,7 +148,7 @@ final class CsvItems implements Items {
             } catch (CsvParseException e) {
                 broken = true;
                 return new Item.Refused(
-                        line + 1, "malformed quotes: " + e.getMessage() + ". The rest of the file was not read");
+                        line + 1, "malformed quotes (" + e.getMessage() + "). The rest of the file was not read");
             }
         }
         return null;

@@ -96,7 +96,7 @@ final class EntryForm {
             puts.add(put(members.get("key"), value));
         }
         if (puts.isEmpty()) {
-            throw new NotReadable("no sibling has a value");
+            throw new NotReadable("the \"siblings\" array contains no value to import");
         }
         return puts;
     }

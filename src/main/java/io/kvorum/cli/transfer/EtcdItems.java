@@ -69,6 +69,7 @@ final class EtcdItems extends PageItems {
     public List<String> warnings() {
         return leased == 0
                 ? List.of()
-                : List.of("etcd exports omit lease expiry times. Leased keys imported without a TTL: " + leased);
+                : List.of("imported " + leased + (leased == 1 ? " leased key" : " leased keys")
+                        + " without a TTL, because etcd exports omit lease expiry times");
     }
 }

@@ -152,8 +152,9 @@ public final class ExpiryItems implements Items {
     }
 
     private static NotReadable notAMoment(String text) {
-        return new NotReadable("the expiry time must be a date in 1970 or later (such as 2030-12-24 20:15:30+01), a"
-                + " Unix time or empty, got " + RawJson.string(text) + ". Use --ttl-column for durations");
+        return new NotReadable("the expiry time " + RawJson.string(text) + " is invalid. Use a date in 1970 or later"
+                + " (such as 2030-12-24 20:15:30+01) or a Unix time, or leave it empty. For durations, use"
+                + " --ttl-column");
     }
 
     /** What is none of the spellings known here goes to the node, which reads it or says what is wrong. */

@@ -173,8 +173,8 @@ public final class ImportRun {
         keys++;
         int values = entry.puts().size();
         if (values > 1 && !last.siblings()) {
-            refuse(entry, "only the newest of " + values + " siblings was kept, because this cluster uses"
-                    + " last-write-wins");
+            refuse(entry, "only the newest of " + values + " siblings (concurrent values) was kept, because this"
+                    + " cluster uses last-write-wins");
         }
     }
 
@@ -256,7 +256,7 @@ public final class ImportRun {
             List<String> answers = patience.ask(() -> cluster.batch(asked), outcomes);
             if (answers.size() != asked.size()) {
                 throw new StoppedException(
-                        "error", "The node returned " + answers.size() + " results for " + asked.size() + " writes");
+                        "error", "The node returned " + answers.size() + " results for " + asked.size() + " requests");
             }
             List<Integer> failed = new ArrayList<>();
             for (int i = 0; i < answers.size(); i++) {

@@ -152,7 +152,7 @@ final class JsonHead {
             return FileFormat.LIST;
         }
         if (first.contains("key")) {
-            throw ambiguous("a list of keys in \"keys\"", FileFormat.LIST);
+            throw ambiguous("a listing with a \"keys\" array", FileFormat.LIST);
         }
         return null;
     }
@@ -181,8 +181,7 @@ final class JsonHead {
     }
 
     private static IOException ambiguous(String reading, FileFormat format) {
-        return new IOException("the format is ambiguous. The file could be " + reading
-                + ", or an object whose fields are the keys. Specify --format " + format + " or --format "
-                + FileFormat.OBJECT);
+        return new IOException("the format is ambiguous. Use --format " + format + " if the file is " + reading
+                + ", or --format " + FileFormat.OBJECT + " if each top-level field is a key to import");
     }
 }

@@ -24,8 +24,9 @@ final class ObjectItems extends TreeItems {
             }
             if (token == JsonToken.START_OBJECT) {
                 if (begun && !takesSeveral) {
-                    return lost("unexpected second JSON object. The fields of the first were read as keys. Specify"
-                            + " --format object or --format records");
+                    return lost("unexpected second JSON object. Each field of the first object was read as a key. Use"
+                            + " --format records if each object is one key and its value, or --format object if each"
+                            + " field is a key");
                 }
                 begun = true;
             } else if (token != JsonToken.END_OBJECT) {

@@ -501,7 +501,7 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", all, "--missing-only", "--dry-run")
                         .succeeded()
                         .out())
-                .isEqualTo("would restore 3 keys, keep 2 that had a value\n");
+                .isEqualTo("would restore 3 keys, keep 2 already in the cluster\n");
         assertThat(kvorum("restore", all, "--overwrite", "--dry-run")
                         .succeeded()
                         .out())
@@ -515,7 +515,7 @@ class TransferCommandsTest {
 
         kvorum("restore", all, "--prefix", "k00010").succeeded();
         assertThat(kvorum("restore", all, "--missing-only").succeeded().out())
-                .isEqualTo("restored 2 keys, kept 3 that had a value\n");
+                .isEqualTo("restored 2 keys, kept 3 already in the cluster\n");
         assertThat(exported()).isEqualTo(before);
 
         kvorum("delete", "k00010").succeeded();

@@ -151,7 +151,8 @@ class FormatsTest {
                 "{\"header\":{\"cluster_id\":1},\"members\":[]}"
             })
     void an_object_that_can_be_read_in_two_ways_is_refused_until_the_format_is_named(String file) throws IOException {
-        assertThatThrownBy(() -> read(file)).hasMessageEndingWith(" or --format object");
+        assertThatThrownBy(() -> read(file))
+                .hasMessageEndingWith(" or --format object if each top-level field is a key to import");
         assertThat(read(file, FileFormat.OBJECT)).isNotEmpty().allMatch(put -> put.startsWith("{\"key\":"));
     }
 

@@ -67,7 +67,7 @@ class OtherStoresTest {
                         "1: key \"a\": field \"value\" is not valid base64",
                         "1: key \"/w==\": the base64 key does not decode to valid UTF-8",
                         ONE,
-                        "etcd exports omit lease expiry times. Leased keys imported without a TTL: 1");
+                        "imported 1 leased key without a TTL, because etcd exports omit lease expiry times");
     }
 
     @Test
@@ -95,6 +95,6 @@ class OtherStoresTest {
                         "4: key \"typed\": field \"value\" is not valid base64",
                         "5: key \"a\": the file mixes Consul namespaces or partitions, which Kvorum does not support."
                                 + " Import each namespace or partition from a separate file",
-                        "Consul flags are not imported; keys that had flags: 1");
+                        "dropped the Consul flags of 1 key, because Kvorum does not support flags");
     }
 }
