@@ -29,8 +29,8 @@ final class AccountsOption {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Accounts file to use (default: env " + VARIABLE
-                    + ", then access.accountsFile from --conf, then " + DEFAULT + ").")
+            description = "Accounts file to use (env " + VARIABLE
+                    + "). Defaults to access.accountsFile in the --conf file, or else " + DEFAULT + ".")
     private String file;
 
     @Option(
@@ -68,8 +68,8 @@ final class AccountsOption {
     static Accounts read(NamedFile file) {
         if (Files.notExists(file.path())) {
             throw file.unusable(
-                    "there is no such file. Specify another file with --file, or run \"kvorum token create\" to create"
-                            + " it");
+                    "it does not exist. Run \"kvorum token create\" to create it, or specify another file with"
+                            + " --file");
         }
         String text = file.read();
         try {

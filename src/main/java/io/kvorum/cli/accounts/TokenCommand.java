@@ -120,7 +120,7 @@ public final class TokenCommand {
 
     @Command(
             name = "revoke",
-            description = "Revoke an account. Safe to repeat.",
+            description = "Revoke an account. Revoking it again is not an error.",
             exitCodeList = {
                 "0:the account is marked as revoked in the accounts file",
                 ExitStatusHelp.ACCOUNTS_FILE,

@@ -155,7 +155,7 @@ public final class TokenCreateCommand implements Runnable {
                     + " not a pattern");
         }
         if (commonName != null && (commonName.isBlank() || commonName.matches("(?i)/?CN *=.*"))) {
-            throw usage("--common-name must be the bare name. For the subject \"CN=shop\", use \"shop\"");
+            throw usage("--common-name must be a name without the \"CN=\" prefix, such as \"shop\"");
         }
         try {
             return new Account(
@@ -224,10 +224,10 @@ public final class TokenCreateCommand implements Runnable {
                         : ", which expires at " + account.expires() + ". ")
                 + howToLogIn());
         if (read.contains("")) {
-            console.tell("The empty prefix matches every key: " + name + " may read ALL keys.");
+            console.tell("Account " + name + " can read ALL keys, because the --read prefix is empty.");
         }
         if (write.contains("")) {
-            console.tell("The empty prefix matches every key: " + name + " may write and delete ALL keys.");
+            console.tell("Account " + name + " can write and delete ALL keys, because the --write prefix is empty.");
         }
         console.tell("Copy " + file + " to each node"
                 + (isFirst

@@ -25,8 +25,8 @@ public final class CliException extends RuntimeException {
         return new CliException(
                 Exit.NOT_FOUND,
                 "incomplete",
-                what + ". Too few replicas responded for some keys, so keys may be missing or stale, and deleted keys"
-                        + " may be included");
+                what + ". Too few replicas responded when some keys were read, so the data may be missing keys, or"
+                        + " contain stale values or deleted keys");
     }
 
     public int exitStatus() {

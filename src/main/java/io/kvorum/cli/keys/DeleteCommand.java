@@ -64,7 +64,7 @@ public final class DeleteCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "The \"context\" field of an earlier response, which identifies the versions to delete.")
+            description = "Delete the versions seen by an earlier request. Use the \"context\" field of its response.")
     private String context;
 
     @Option(

@@ -67,8 +67,7 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--r",
             paramLabel = "R",
-            description = "Read quorum: a number, \"one\", \"quorum\" or \"all\". Use \"linearizable\" for a"
-                    + " linearizable read.")
+            description = "Read quorum: a number, \"one\", \"quorum\", \"all\" or \"linearizable\".")
     private String r;
 
     @Option(
@@ -80,7 +79,7 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long to wait for the key to exist, such as 90s or 10m.")
+            description = "If the key does not exist, wait up to this long for it to be created, such as 90s or 10m.")
     private String wait;
 
     @Option(
@@ -102,14 +101,15 @@ public final class GetCommand extends ClientCommand {
         GetOptions options = waiting(new GetOptions(quorum(r), target().timeout()));
         GetResult result = askKv(client -> client.get(key, options));
         if (known != null && !options.isAwaited(result)) {
-            throw new CliException(Exit.CONFLICT, "not_modified", "The key \"" + key + "\" has not changed");
+            throw new CliException(
+                    Exit.CONFLICT, "not_modified", "Timed out waiting for the key \"" + key + "\" to change");
         }
         if (output == Output.JSON) {
             console().println(result.answer().encodePrettily());
         }
         if (!result.found()) {
             throw new CliException(
-                    Exit.NOT_FOUND, FailureCode.NOT_FOUND.code(), "The key \"" + key + "\" has no value");
+                    Exit.NOT_FOUND, FailureCode.NOT_FOUND.code(), "The key \"" + key + "\" does not exist");
         }
         if (output != Output.JSON) {
             printValue(key, result);

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
-            "%nWithout --type, valid UTF-8 is stored as text and anything else as" + " application/octet-stream.",
+            "%nWithout --type, valid UTF-8 is stored as text and anything else as application/octet-stream.",
             "%nExamples:",
             "  kvorum put hello world",
             "  echo -n world | kvorum put hello -",
@@ -79,7 +79,7 @@ public final class PutCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "The \"context\" field of an earlier response, which identifies the versions to replace.")
+            description = "Replace the versions seen by an earlier request. Use the \"context\" field of its response.")
     private String context;
 
     @Option(

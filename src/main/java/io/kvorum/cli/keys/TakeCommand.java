@@ -78,7 +78,7 @@ public final class TakeCommand extends ClientCommand {
         GetResult result = askKv(client -> client.take(key, options));
         if (!result.found()) {
             throw new CliException(
-                    Exit.NOT_FOUND, FailureCode.NOT_FOUND.code(), "The key \"" + key + "\" has no value");
+                    Exit.NOT_FOUND, FailureCode.NOT_FOUND.code(), "The key \"" + key + "\" does not exist");
         }
         if (output == Output.JSON) {
             console().println(result.answer().encodePrettily());

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "usage",
-        description = "Show the largest key prefixes and keys, and quota usage.",
+        description = "Show which prefixes and keys use the most space, and how full the quotas are.",
         exitCodeList = {
             "0:the usage was printed, even if there are no keys",
             ExitStatusHelp.REFUSED,
@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes count one copy of each live key and its value. Quota usage is reported for the responding node"
-                    + " only, and also includes metadata, tombstones and expired values.",
+            "%nSizes cover live keys and their values, not counting replication. Quota usage is for the responding"
+                    + " node only, and also includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",

@@ -107,7 +107,7 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--lease",
             paramLabel = "TIME",
-            description = "How long the lock lasts without renewal (default 20s).")
+            description = "How long the lock lasts if its holder stops renewing it (default 20s).")
     private String lease = "20s";
 
     @Option(
@@ -120,7 +120,7 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--max-skew",
             paramLabel = "TIME",
-            description = "Maximum clock skew between nodes; should match their clock.maxSkewMs setting (default 10s).")
+            description = "Maximum clock skew between nodes (default 10s). Should match the nodes' clock.maxSkewMs.")
     private String maxSkew = "10s";
 
     private int status;

@@ -152,7 +152,7 @@ public final class NodeLauncher implements ServerLauncher {
                         askOnce(vertx, config.http().host(), node.port())
                                 .onSuccess(answered -> run.stop(Exit.OK))
                                 .onFailure(failure -> {
-                                    LOG.error("The node is not responding: {}", failure.getMessage());
+                                    LOG.error("The readiness check failed after startup: {}", failure.getMessage());
                                     run.stop(Exit.ERROR);
                                 });
                     }

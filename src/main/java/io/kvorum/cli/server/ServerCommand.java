@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
             "1:the node failed or could not start, and requires manual intervention",
             "2:invalid usage or configuration",
             "3:the node ran out of memory",
-            "5:the node could not start, but a retry may succeed: its port or directory is in use, its"
-                    + " disk is full, or its cluster is unreachable"
+            "5:the node could not start because its port or data directory is in use, its disk is full, or the"
+                    + " cluster is unreachable; a retry may succeed"
         },
         footer = {
             "%nFlags override environment variables (KVORUM_NODE_ID, KVORUM_HTTP_PORT, ...), which"
@@ -145,7 +145,7 @@ public final class ServerCommand implements Callable<Integer> {
     private void flag(String path, String text) {
         String before = flags.putIfAbsent(path, text);
         if (before != null) {
-            throw usage(path + " is given twice: \"" + before + "\" and \"" + text + "\"");
+            throw usage(path + " is set twice on the command line, to \"" + before + "\" and \"" + text + "\"");
         }
     }
 

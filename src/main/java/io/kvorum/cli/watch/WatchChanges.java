@@ -53,7 +53,7 @@ final class WatchChanges implements Consumer<WatchEvent> {
             case STALE -> {
                 if (begun && !stale) {
                     stale = true;
-                    console.tell("The watch was interrupted and may be out of date. Retrying after this error: "
+                    console.tell("The watch was interrupted, so its output may be out of date. Retrying. Cause: "
                             + event.problem().detail());
                 }
             }

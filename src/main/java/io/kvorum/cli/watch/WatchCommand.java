@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Runs until interrupted, and fails over between nodes automatically."
         },
         exitCodeList = {
-            "0:the output pipe was closed",
+            "0:the program reading the output closed the pipe",
             "1:the node rejected the watch (at startup or later), or the output could not be written",
             ExitStatusHelp.USAGE,
             "4:a node runs an older version that does not support watches",
@@ -71,7 +71,7 @@ public final class WatchCommand extends ClientCommand {
     @Option(
             names = "--since",
             paramLabel = "ID",
-            description = "Resume after this event ID, as printed by \"-o json\".")
+            description = "Resume after the event with this ID. Use \"-o json\" to see event IDs.")
     private String since;
 
     @Option(
@@ -110,7 +110,10 @@ public final class WatchCommand extends ClientCommand {
             throw usage("Specify PREFIX or " + KeySpelling.OPTION + ", not both");
         }
         if (exec != null && (exec.isBlank() || format == Format.JSON)) {
-            throw usage("--exec requires a command, such as \"./reload.sh\", and cannot be combined with \"-o json\"");
+            throw usage(
+                    exec.isBlank()
+                            ? "--exec requires a command, such as \"./reload.sh\""
+                            : "--exec cannot be combined with \"-o json\"");
         }
         if (state && since != null) {
             throw usage("Specify --state to start over or --since to resume, not both");

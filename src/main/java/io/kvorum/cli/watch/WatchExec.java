@@ -43,8 +43,8 @@ final class WatchExec implements AutoCloseable {
     void run(WatchEvent change) {
         String word = KeySpelling.of(change.key());
         if (change.key().indexOf('\0') >= 0) {
-            console.tell("Skipped " + word + ": the key contains a NUL character, which cannot be passed in an"
-                    + " environment variable");
+            console.tell("Skipped the --exec command for " + word + " because the key contains a NUL character,"
+                    + " which cannot be passed in an environment variable");
             return;
         }
         KeyEntry entry = change.entry();
@@ -62,7 +62,8 @@ final class WatchExec implements AutoCloseable {
             throw new CliException(
                     ChildProcess.CANNOT_RUN,
                     "cannot_run",
-                    "The --exec command exited with status " + status + ": a program is missing or not executable");
+                    "The --exec command exited with status " + status
+                            + " (command not found or not executable), so the watch was stopped");
         }
         if (status != 0 && !isStopping()) {
             console.tell("The --exec command exited with status " + status + " while handling \"" + event + " " + word

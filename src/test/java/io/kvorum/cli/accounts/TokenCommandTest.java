@@ -129,7 +129,7 @@ class TokenCommandTest extends CliTest {
                 file(),
                 AccountsCodec.encode(
                         Accounts.NONE.with(new Account("shop", null, "shop", Rights.ALL, Instant.EPOCH, false, null))));
-        assertThat(token("create shop --read ").err()).contains("may read ALL keys");
+        assertThat(token("create shop --read ").err()).contains("can read ALL keys");
         assertThat(token("create shop --all").failed(4, "account_exists").out()).isEmpty();
         assertThat(token("revoke shop").exit()).isZero();
         assertThat(accounts().named("shop").revoked()).isTrue();
@@ -151,7 +151,7 @@ class TokenCommandTest extends CliTest {
                 "shop --all --expires 2001-01-01 | future",
                 "shop --all --jwt-subject system:serviceaccount:shop:* | not a pattern",
                 "shop --all --jwt-subject a --common-name b | not both",
-                "shop --all --common-name CN=shop | bare name"
+                "shop --all --common-name CN=shop | must be a name without the"
             })
     void a_slip_makes_no_account(String words, String hint) {
         assertThat(token("create " + words).failed(2, "usage").err()).contains(hint);

@@ -118,7 +118,9 @@ class WatchCommandTest {
         call.delete("two").error(FailureCode.FORBIDDEN);
 
         assertThat(watch.get().err())
-                .containsSubsequence("exited with status 1 while handling \"put --key=", "Skipped --key=nul%00");
+                .containsSubsequence(
+                        "exited with status 1 while handling \"put --key=",
+                        "Skipped the --exec command for --key=nul%00");
         assertThat(Files.readString(log)).isEqualTo("put|" + key + "|e|$(echo no);conflict|two||delete|two||");
     }
 
