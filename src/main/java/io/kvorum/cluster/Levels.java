@@ -193,7 +193,7 @@ public final class Levels {
      * @throws MalformedRecordException when the checksum fails or the content is something else
      */
     public static Levels fromJson(byte[] line, String node, SpokenLevels own) throws MalformedRecordException {
-        return StrictJson.readSealed(line, "list of levels", json -> {
+        return StrictJson.readSealed(line, "list of protocol levels", json -> {
             long uses = StrictJson.numberField(json, "uses");
             StrictJson.field(json, "heard");
             StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);

@@ -160,7 +160,7 @@ public final class Lives {
      * @throws MalformedRecordException when the checksum fails or the content is something else
      */
     public static Lives fromJson(byte[] line) throws MalformedRecordException {
-        return StrictJson.readSealed(line, "list of incarnations", json -> {
+        return StrictJson.readSealed(line, "restart history", json -> {
             boolean quarantined = QUARANTINED.equals(json.nextFieldName());
             if (quarantined) {
                 StrictJson.expect(json.nextToken(), JsonToken.VALUE_TRUE);

@@ -65,7 +65,7 @@ final class TopologyCodec {
     }
 
     static Topology decode(byte[] line) throws MalformedRecordException {
-        return StrictJson.readSealed(line, "topology", json -> {
+        return StrictJson.readSealed(line, "member list", json -> {
             long epoch = StrictJson.numberField(json, "epoch");
             StrictJson.field(json, "members");
             List<MemberEntry> entries = readEntries(json);

@@ -72,7 +72,7 @@ public record Addition(long amount, long min, long max) {
                     facts);
         }
         long sum = number + amount;
-        String detail = "The counter is " + number + ", and the result " + sum + " would be "
+        String detail = "The counter is " + number + " and would become " + sum + ", which is "
                 + (sum > max ? "above max=" + max : "below min=" + min) + ", so nothing was added";
         if (value != null && value.expiresMillis() != Expiry.NEVER_MILLIS) {
             String expires = ExpiryText.moment(value.expiresMillis());

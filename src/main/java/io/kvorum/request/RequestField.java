@@ -121,8 +121,8 @@ public final class RequestField<T> {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "\"" + name + "\" is only valid on a "
-                            + operations.iterator().next() + " of a single key, sent alone or in a batch;"
-                            + " nothing was changed");
+                            + operations.iterator().next()
+                            + " of a single key (alone or in a batch); nothing was changed");
         }
     }
 

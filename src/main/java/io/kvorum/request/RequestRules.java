@@ -209,7 +209,10 @@ public final class RequestRules {
         try {
             return QuorumLevel.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new KvorumException(FailureCode.INVALID_QUORUM, "\"" + name + "\": " + e.getMessage());
+            throw new KvorumException(
+                    FailureCode.INVALID_QUORUM,
+                    "\"" + name + "\" must be \"one\", \"quorum\", \"all\" or a number of replicas, got \"" + text
+                            + "\"");
         }
     }
 
@@ -253,8 +256,8 @@ public final class RequestRules {
             throw invalid("\"" + name + "\" is " + e.getMessage() + " and not valid Unicode");
         }
         if (bytes > LONGEST_KEY) {
-            throw invalid(
-                    "\"" + name + "\" is " + bytes + " bytes of UTF-8, but the maximum key length is " + LONGEST_KEY);
+            throw invalid("\"" + name + "\" is " + bytes + " bytes of UTF-8, but the maximum key length is "
+                    + LONGEST_KEY + " bytes");
         }
         return text;
     }

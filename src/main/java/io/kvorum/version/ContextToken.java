@@ -62,7 +62,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
         try {
             bytes = Base64.getUrlDecoder().decode(token);
         } catch (IllegalArgumentException e) {
-            throw MalformedRecordException.content("The context token is not URL-safe base64");
+            throw MalformedRecordException.content("The context token is not valid URL-safe base64");
         }
         if (bytes.length == 0 || bytes[0] != FORMAT) {
             throw MalformedRecordException.content(

@@ -36,15 +36,28 @@ public final class StrictJson {
             expect(json.nextToken(), JsonToken.START_OBJECT);
             return members.read(json);
         } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Not a " + what + ": " + reason(e));
+            throw MalformedRecordException.content("Invalid " + what + ": " + reason(e));
         }
     }
 
     /** Refuses a token other than the expected one; null stands for the end of the input. */
     public static void expect(JsonToken found, JsonToken expected) {
         if (found != expected) {
-            throw new IllegalArgumentException("expected " + expected + ", got " + found);
+            throw new IllegalArgumentException("expected " + describe(expected) + ", got " + describe(found));
         }
+    }
+
+    private static String describe(JsonToken token) {
+        if (token == null) {
+            return "the end of the line";
+        }
+        return switch (token) {
+            case FIELD_NAME -> "a field name";
+            case VALUE_STRING -> "a string";
+            case VALUE_NUMBER_INT -> "an integer";
+            case VALUE_NUMBER_FLOAT -> "a decimal number";
+            default -> "\"" + token.asString() + "\"";
+        };
     }
 
     /** Moves to the field of this name. */
@@ -56,7 +69,8 @@ public final class StrictJson {
     private static void requireField(JsonParser json, String name) throws IOException {
         expect(json.currentToken(), JsonToken.FIELD_NAME);
         if (!json.currentName().equals(name)) {
-            throw new IllegalArgumentException("expected \"" + name + "\", got \"" + json.currentName() + "\"");
+            throw new IllegalArgumentException(
+                    "expected the field \"" + name + "\", got \"" + json.currentName() + "\"");
         }
     }
 

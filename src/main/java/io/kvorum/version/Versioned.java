@@ -258,8 +258,7 @@ public final class Versioned {
         if (covered != null && covered.covers(dot)) {
             throw new KvorumException(
                     FailureCode.INVALID_CONTEXT,
-                    "The context refers to a write that was never made (actor " + dot.actor() + ", counter "
-                            + covered.get(dot.actor())
+                    "The context refers to a write that was never made (" + dot.actor() + ":" + covered.get(dot.actor())
                             + "). Read the key again and use the context from that response");
         }
         // Who deletes a key unread wants it gone: a tombstone beside the values would leave them all.

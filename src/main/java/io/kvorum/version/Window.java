@@ -39,8 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "This attempt was not applied: its timestamp would be " + time + ", but its \"window\" closed at "
-                            + to + ". Retry the write with a later window");
+                    "This attempt to write was too late and was not applied: the time range in \"window\" closed at "
+                            + to + ", and the write's timestamp would be " + time + ". Retry with a later time range");
         }
     }
 

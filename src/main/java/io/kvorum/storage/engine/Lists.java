@@ -44,7 +44,8 @@ final class Lists {
     void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
         if (waiting.size() == MOST_WAITING) {
             throw new KvorumException(
-                    FailureCode.OVERLOADED, MOST_WAITING + " list requests are already queued; try again later");
+                    FailureCode.OVERLOADED,
+                    "Too many list requests: " + MOST_WAITING + " are already queued. Try again later");
         }
         waiting.add(new Waiting(list, done));
         if (waiting.size() == 1) {

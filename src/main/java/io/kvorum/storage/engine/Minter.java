@@ -43,9 +43,9 @@ final class Minter {
         if (counterSeen > counter) {
             String before = actor;
             renew();
-            notices.accept("Other nodes have seen a write from this node (actor " + before + ", counter " + counterSeen
-                    + ") that it has no record of. Its data directory may have been restored from a copy."
-                    + " To keep write ids unique, the node now writes as actor " + actor + ". No action is needed");
+            notices.accept("This node has no record of one of its own writes (" + before + ":" + counterSeen
+                    + ") that other nodes have seen. Its data directory may have been restored from a copy."
+                    + " To avoid reusing write ids, the node now uses the id prefix " + actor + ". No action is needed");
         }
     }
 

@@ -73,8 +73,9 @@ final class RecordLimits {
         if (needed > level) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "The record needs format level " + needed + ", but this node uses level " + level
-                            + " until all members are known to support a higher one; try again later");
+                    "This node cannot store the record yet. The record needs format level " + needed
+                            + ", and the node stays at level " + level
+                            + " until it has confirmed that all members are upgraded. Try again later");
         }
     }
 
@@ -93,15 +94,15 @@ final class RecordLimits {
     static KvorumException reserved(Versioned held) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "The key is reserved for conditional writes (Paxos round " + held.promised()
-                        + "), so it can only be written through Paxos");
+                "This replica rejected a direct write because the key is managed by Paxos, usually after a"
+                        + " conditional write (latest Paxos round " + held.promised() + ")");
     }
 
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "The value can only be written through Paxos, because its timestamp is older than this node's"
-                        + " cutoff for Paxos rounds (promise floor " + floorMillis + ")");
+                "This replica rejected a direct write because the value is so old that it could undo a delete."
+                        + " Values with a timestamp up to " + floorMillis + " must be written through Paxos");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
@@ -144,8 +145,8 @@ final class RecordLimits {
             return;
         }
         String remedy = taken < limit
-                ? ". Another " + heldBack + " bytes are held back for removed records,"
-                        + " which crash recovery would reload. Try again after the next snapshot"
+                ? ". Removed records still count for another " + heldBack
+                        + " bytes. Try again after the next snapshot, which frees that memory"
                 : ". Give the node more memory, delete keys, or restart the node with storage.engine=disk."
                 + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(

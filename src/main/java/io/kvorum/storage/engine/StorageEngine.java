@@ -626,8 +626,8 @@ public final class StorageEngine {
                 closeFiles();
             } else {
                 snapshots.take(result -> closeFiles(), cause -> {
-                    listener.notice("The snapshot at shutdown failed, so the next start will replay"
-                            + " the write-ahead log: " + cause);
+                    listener.notice("The snapshot at shutdown failed. No data is lost, because the next start will"
+                            + " replay the write-ahead log. Cause: " + cause);
                     closeFiles();
                 });
             }
@@ -663,7 +663,7 @@ public final class StorageEngine {
             // cover them, and a merge would take those values for overwritten.
             minter.renew();
             space.full();
-            listener.notice("The disk is full; writes are refused until space is freed: " + cause.getMessage());
+            listener.notice(cause.getMessage() + ". The node will reject writes until space is freed");
         }
 
         @Override

@@ -194,7 +194,7 @@ public final class Journal {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
                     "Watch limit reached: " + MOST_SUBSCRIBERS
-                            + " other nodes are already watching keys on this node");
+                            + " other nodes are already watching keys on this node. Try again later");
         }
         Subscriber subscriber = subscribers.computeIfAbsent(node, Subscriber::new);
         subscriber.seenNanos = clock.nanoTime();

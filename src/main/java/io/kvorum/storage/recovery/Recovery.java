@@ -274,8 +274,7 @@ public final class Recovery {
             marker = CleanMarker.read(disk);
         } catch (MalformedRecordException e) {
             notices.add(CleanMarker.FILE + " is corrupt (" + e.getMessage()
-                    + "). The node treats the last shutdown as unclean and will number its writes under a new actor id."
-                    + " No action is needed");
+                    + "). The node will recover as it would after a crash. No action is needed");
         }
     }
 
@@ -389,9 +388,9 @@ public final class Recovery {
         logBytes += read.position();
         highestSeen = Math.max(highestSeen, read.level());
         if (nextSegment < segments.size()) {
-            read.prove("a later segment exists, which is created only after this segment has been fsynced");
+            read.prove("this file was fsynced before the next log segment was created");
         } else if (read.segment() == firstSegment && firstSegment > 1 && !read.headerRead()) {
-            read.prove("the snapshot is installed only after this segment's header has been fsynced");
+            read.prove("this file's header was fsynced before the snapshot was installed");
         }
         checkFollows(read);
         Damage damage = read.damage();

@@ -57,7 +57,7 @@ public final class SpaceGuard {
             resampleLater();
             throw new KvorumException(
                     FailureCode.DISK_FULL,
-                    "Not enough disk space: " + usableBytes + " bytes are free, and the node keeps " + reserveBytes
+                    "Not enough disk space: " + usableBytes + " bytes are free, and the node must keep " + reserveBytes
                             + " bytes in reserve" + (addsValue ? "" : " (deletes may use half of the reserve)")
                             + (pausing ? ". The disk was recently full, so writes are paused for up to 5 minutes" : "")
                             + ". Run \"kvorum usage\" to see what is using the space",

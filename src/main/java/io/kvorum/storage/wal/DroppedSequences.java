@@ -30,7 +30,7 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write's outcome is unknown: the node no longer tracks writes this old");
+                    "The write may or may not have been applied: the node no longer tracks writes this old");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

@@ -131,7 +131,8 @@ public final class SegmentWriter {
 
     private <T> T unlessBroken(Work<T> work) throws IOException {
         if (broken != null) {
-            throw new IOException("The write-ahead log failed earlier: " + broken.getMessage(), broken);
+            throw new IOException(
+                    "The write-ahead log is unusable after an earlier error: " + broken.getMessage(), broken);
         }
         try {
             return work.run();

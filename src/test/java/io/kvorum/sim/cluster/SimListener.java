@@ -71,11 +71,11 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             saw("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
             saw("unfinished segment removed");
-        } else if (message.contains("now writes as actor")) {
+        } else if (message.contains("now uses the id prefix")) {
             saw("actor renewed, others remembered more");
         } else if (message.startsWith("This node's data files are out of date")) {
             saw("values set aside");
-        } else if (message.startsWith("The disk is full")) {
+        } else if (message.endsWith("will reject writes until space is freed")) {
             saw("disk full met by a batch");
         }
     }

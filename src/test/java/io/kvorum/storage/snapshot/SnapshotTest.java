@@ -70,7 +70,7 @@ class SnapshotTest {
 
         assertThatIOException()
                 .isThrownBy(() -> writer.verify(StorageRig.settings()))
-                .withMessageContaining("Not a record");
+                .withMessageContaining("Invalid record");
     }
 
     @Test
