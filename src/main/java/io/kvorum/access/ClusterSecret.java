@@ -38,8 +38,8 @@ public final class ClusterSecret {
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
         if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < LEAST_LENGTH)) {
-            throw new IllegalArgumentException("it must contain one or more secrets, one per line, each at least "
-                    + LEAST_LENGTH + " characters long. Generate a secret with \"openssl rand -hex 32\"");
+            throw new IllegalArgumentException("it contains no secret, or a secret shorter than " + LEAST_LENGTH
+                    + " characters. Put one secret on each line; generate secrets with \"openssl rand -hex 32\"");
         }
         return lines.stream().map(ClusterSecret::new).toList();
     }

@@ -61,7 +61,7 @@ public record ClusterConfig(
             "cluster.founders",
             new ChoiceType<>(Founders.class),
             Founders.MAJORITY,
-            "How many nodes in cluster.peers must be up to create a new cluster. Use \"all\" if you add nodes to that"
+            "How many nodes in cluster.peers must be online to form a new cluster. Use \"all\" if you add nodes to that"
                     + " list later; otherwise they could form a second cluster during an outage.");
 
     public ClusterConfig {

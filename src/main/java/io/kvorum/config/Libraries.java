@@ -22,17 +22,18 @@ public final class Libraries {
 
     /** Throws an {@code IllegalStateException} when a library is too old for the client. */
     public static void requireForClient() {
-        require("The client", "kvorum-client");
+        require("the client", "kvorum-client");
     }
 
     /** Throws an {@code IllegalStateException} when a library is too old for a node. */
     public static void requireForNode() {
-        require("A node", "kvorum-embedded");
+        require("a node", "kvorum-embedded");
     }
 
     private static void require(String part, String artifact) {
         if (!LACKING.isEmpty()) {
-            throw new IllegalStateException(part + " of io.kvorum:kvorum needs " + String.join(" and ", LACKING)
+            throw new IllegalStateException("To run " + part + ", io.kvorum:kvorum needs "
+                    + String.join(" and ", LACKING)
                     + ", which this application does not provide. Depend on io.kvorum:" + artifact
                     + " instead, which does not conflict with other libraries.");
         }

@@ -39,7 +39,7 @@ final class PeersType extends ConfigType<List<Member>> {
                 complainAboutUnknownKeys(at, entry, complaint);
                 entries.add(new Entry(at, text(at, entry, ID, complaint), text(at, entry, ADDRESS, complaint)));
             } else {
-                complaint.add(at, show(entry), "an object with the fields " + ENTRY);
+                complaint.add(at, show(entry), "an object with the fields \"id\" and \"address\"");
             }
         }
         return resolve(entries, complaint);
@@ -174,7 +174,7 @@ final class PeersType extends ConfigType<List<Member>> {
 
     @Override
     String expected() {
-        return "a list of at most " + MAX + " " + ENTRY + " objects";
+        return "a list of at most " + MAX + " objects with the fields \"id\" and \"address\"";
     }
 
     @Override

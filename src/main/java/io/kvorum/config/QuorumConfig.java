@@ -71,7 +71,7 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether to retry a forwarded write that has no write id on another replica if the first stops"
+            "Whether a forwarded write without a write id is retried on another replica if the first stops"
                     + " responding.");
 
     /** With an n that is meant as it stands. */

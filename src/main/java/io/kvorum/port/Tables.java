@@ -49,7 +49,8 @@ public interface Tables {
         }
 
         private IOException missing(long number) {
-            return new IOException("This data directory does not support disk engine tables (" + name(number) + ")");
+            return new IOException("Cannot access the RocksDB directory " + name(number)
+                    + ", because storage was opened without support for the disk engine");
         }
     };
 

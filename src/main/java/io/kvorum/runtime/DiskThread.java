@@ -61,7 +61,7 @@ public final class DiskThread implements Background, AutoCloseable {
                 loop.accept(() -> succeeded.accept(result));
             });
         } catch (RejectedExecutionException e) {
-            loop.accept(() -> failed.accept(new IllegalStateException("The disk thread was closed", e)));
+            loop.accept(() -> failed.accept(new IllegalStateException("Disk I/O has been shut down", e)));
         }
     }
 

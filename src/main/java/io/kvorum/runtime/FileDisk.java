@@ -217,7 +217,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         } catch (IOException e) {
             throw isRefusal(e)
                     ? new NotOpenedException(
-                            name + " cannot be opened (no free file descriptors, or permission denied): " + e, e)
+                            name + " cannot be opened (" + e + "). Check its permissions and the open file limit", e)
                     : translated(e);
         }
     }

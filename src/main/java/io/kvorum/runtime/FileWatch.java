@@ -114,7 +114,7 @@ public final class FileWatch {
             if (before == 0) {
                 executor.execute(this::look);
             } else if (before == PATIENT_LOOKS) {
-                report("reading "
+                report("Reading "
                         + String.join(", ", files.stream().map(NamedFile::name).toList())
                         + " is taking too long; check the file system");
             }
@@ -139,7 +139,7 @@ public final class FileWatch {
 
         private void report(String fault) {
             reported = fault;
-            LOG.warn("Reload failed; the previously loaded files stay in effect. Cause: {}", fault);
+            LOG.warn("Reload failed, so the previously loaded files stay in effect. {}", fault);
         }
     }
 }

@@ -47,10 +47,10 @@ final class RocksLibrary {
                     + ARTIFACT
                     + " without a classifier, which covers Linux, macOS and Windows";
         }
-        return "RocksDB's native library cannot be loaded (" + failure + "): "
+        return "RocksDB's native library cannot be loaded (" + failure + "). "
                 + (failure.toString().contains("libstdc++")
-                        ? "install libstdc++"
-                        : "set -Djava.io.tmpdir to a writable directory that is not mounted noexec");
+                        ? "Install libstdc++"
+                        : "Set -Djava.io.tmpdir to a writable directory that is not mounted noexec");
     }
 
     private static boolean hasNativeCode() {

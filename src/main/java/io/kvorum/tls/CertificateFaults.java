@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
 final class CertificateFaults {
-    private static final String OR_SECRET = ", unless all nodes have the same access.clusterSecretFile";
+    private static final String OR_SECRET = ", as required unless all nodes share an access.clusterSecretFile";
 
     /** By their kind, which is the same for two certificates that fail in the same way. */
     private final Map<String, String> faults = new LinkedHashMap<>();
@@ -20,7 +20,7 @@ final class CertificateFaults {
             if (!Certificates.names(own, host)) {
                 faults.put(
                         "host " + host,
-                        "its subject alternative names must include " + host + " (" + setting
+                        "its subject alternative names do not include " + host + " (" + setting
                                 + "), the host used to reach this node");
             }
         });
@@ -30,7 +30,7 @@ final class CertificateFaults {
             findFaultsOfMember(config, identity, authorities);
         }
         if (!Certificates.hasUsageOfServer(own)) {
-            faults.put("serverAuth", "its extended key usage must include serverAuth");
+            faults.put("serverAuth", "its extended key usage does not include serverAuth");
         } else if (hasAuthority || hasSecret) {
             authorities
                     .forNodes()
@@ -62,12 +62,12 @@ final class CertificateFaults {
         String name = Certificates.commonName(identity.certificate());
         if (name == null || !(name.equals(node) || name.equals(shared))) {
             String orShared = shared == null ? "" : " or " + shared + " (tls.nodeCommonName)";
-            faults.put("name", "its common name must be exactly " + node + " (node.id)" + orShared + OR_SECRET);
+            faults.put("name", "its common name is not exactly " + node + " (node.id)" + orShared + OR_SECRET);
         }
         if (!Certificates.hasUsageOfNode(identity.certificate())) {
-            faults.put("usage", "its extended key usage must include serverAuth and clientAuth" + OR_SECRET);
+            faults.put("usage", "its extended key usage does not include both serverAuth and clientAuth" + OR_SECRET);
         } else if (!authorities.isOfCluster(identity.chain())) {
-            faults.put("chain", "its CA is in tls.clientAuthoritiesFile, but must be in tls.authoritiesFile");
+            faults.put("chain", "its CA is in tls.clientAuthoritiesFile instead of tls.authoritiesFile");
         }
     }
 

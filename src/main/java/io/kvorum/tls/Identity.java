@@ -44,7 +44,7 @@ public final class Identity {
                         + "; use the key that the certificate was issued for"));
         if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
             throw keyFile.unusable("the RSA key has only " + rsa.getModulus().bitLength()
-                    + " bits; generate a key with at least " + LEAST_RSA_BITS);
+                    + " bits; generate a key with at least " + LEAST_RSA_BITS + " bits");
         }
         if (own.getPublicKey() instanceof ECPublicKey ec
                 && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) {

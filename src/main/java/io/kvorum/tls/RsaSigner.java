@@ -48,6 +48,6 @@ final class RsaSigner implements OpenSslPrivateKeyMethod {
 
     @Override
     public byte[] decrypt(SSLEngine engine, byte[] input) {
-        throw new UnsupportedOperationException("Not used by ciphers with forward secrecy");
+        throw new UnsupportedOperationException("RSA decryption is not supported; use a forward-secret cipher suite");
     }
 }

@@ -91,8 +91,8 @@ class NodeCertificatesTest {
     @ParameterizedTest
     @CsvSource({
         "usage, serverAuth and clientAuth",
-        "name, must be exactly node1",
-        "host, must include localhost",
+        "name, is not exactly node1",
+        "host, do not include localhost",
         "signer, does not chain to a trusted CA",
         "authorities, with the changed files"
     })
@@ -235,8 +235,8 @@ class NodeCertificatesTest {
         assertThat(String.join("\n", warnings()))
                 .hasLineCount(5)
                 .contains(
-                        "must include localhost (http.advertised)",
-                        "must be exactly node1",
+                        "do not include localhost (http.advertised)",
+                        "is not exactly node1",
                         "serverAuth and clientAuth",
                         "does not chain to a trusted CA");
     }
