@@ -167,7 +167,7 @@ public final class Lives {
                 json.nextToken();
             }
             if (!"own".equals(json.currentName())) {
-                throw new IllegalArgumentException("expected the field \"own\", got " + json.currentName());
+                throw new IllegalArgumentException("the field \"own\" is missing");
             }
             StrictJson.expect(json.nextToken(), JsonToken.VALUE_STRING);
             Life own = Life.parse(json.getText());

@@ -82,8 +82,8 @@ public record MemberEntry(
         attributes.forEach((name, text) -> {
             if (!NAME.matcher(name).matches() || !TEXT.matcher(text).matches()) {
                 throw new IllegalArgumentException(
-                        "A member attribute must have a name and a value, both without spaces, got \"" + name + "\" and \""
-                                + text + "\"");
+                        "the member attribute \"" + name + "\" has an invalid "
+                                + (NAME.matcher(name).matches() ? "value, \"" + text + "\"" : "name"));
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {

@@ -366,7 +366,7 @@ public final class Topology {
         }
         Member leaving = find(id).orElseThrow(() -> new KvorumException(
                 FailureCode.UNKNOWN_MEMBER,
-                "No member has the id " + id + "; the members are " + memberIds(),
+                "No member has the id " + id + " (members: " + String.join(", ", memberIds()) + ")",
                 Map.of("id", id)));
         if (members.size() == 1) {
             throw new KvorumException(

@@ -92,8 +92,8 @@ final class BlockingRepair {
         } else if (verdict == Verdict.IMPOSSIBLE) {
             held.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "The latest value could not be written to " + String.join(", ", holders.failedNodes())
-                            + (holders.ackedBy().isEmpty() ? "" : " and is only on ")
+                    "Could not write the latest value to " + String.join(", ", holders.failedNodes())
+                            + (holders.ackedBy().isEmpty() ? "" : "; it is stored only on ")
                             + String.join(", ", holders.ackedBy())));
         }
     }

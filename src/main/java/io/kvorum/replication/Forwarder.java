@@ -173,7 +173,7 @@ public final class Forwarder {
                     inDoubt
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "One replica may have applied the write, and the retry failed. Cause: " + why.getMessage())
+                                    "A replica may have applied the write, and retrying it failed. " + why.getMessage())
                             : why);
         }
 

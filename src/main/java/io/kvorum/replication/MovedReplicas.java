@@ -103,8 +103,9 @@ final class MovedReplicas {
     private void unknown() {
         answer.tryFail(new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "The key's replicas changed during the write, and too few acknowledged it: needed " + quorum + ", got "
-                        + (tally.ackedBy().isEmpty() ? "none" : tally.ackedBy()),
+                "The key moved to other replicas during the write, which may or may not take effect. The write needed"
+                        + " acknowledgements from " + quorum + ", but got "
+                        + (tally.ackedBy().isEmpty() ? "none" : "them only from " + String.join(", ", tally.ackedBy())),
                 Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));
     }
 }

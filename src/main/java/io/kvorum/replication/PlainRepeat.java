@@ -54,7 +54,8 @@ final class PlainRepeat {
                     if (own.isReserved()) {
                         throw new KvorumException(
                                 FailureCode.KEY_RESERVED,
-                                "The key is reserved (usually by a conditional write), so writes to it need a Paxos round");
+                                "This key is managed by Paxos (usually since a conditional write), so it cannot be"
+                                        + " written directly");
                     }
                     Window rest = restOfWindow(request, own);
                     return barRounds(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))
@@ -75,7 +76,8 @@ final class PlainRepeat {
         if (chosen.millis() - nowMillis > settings.retention().maxSkewMillis()) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "The timestamp of the key or the request's context is " + (chosen.millis() - nowMillis)
+                    "The key's last write, or the context sent with this request, has a timestamp "
+                            + (chosen.millis() - nowMillis)
                             + " ms ahead of this node's clock. Synchronize the clocks (check NTP)");
         }
         return new Window(chosen, window.to());
@@ -111,7 +113,8 @@ final class PlainRepeat {
     private static KvorumException noMajority(WriteTally tally) {
         return new KvorumException(
                 FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                "A retried write needs a majority of the replicas " + tally.replicas() + ", but "
+                "Retrying a write needs a majority of the key's replicas (" + String.join(", ", tally.replicas())
+                        + "), but "
                         + (tally.ackedBy().isEmpty() ? "none" : "only " + String.join(", ", tally.ackedBy()))
                         + " responded");
     }

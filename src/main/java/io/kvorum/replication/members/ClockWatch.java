@@ -104,7 +104,7 @@ public final class ClockWatch implements TopologyListener {
     public void requireTimeForRound() {
         requireTime();
         if (isComparisonDue()) {
-            throw refusal("It has not yet compared its time with the other members.");
+            throw refusal("The clock has not been checked against the other members yet; try again shortly.");
         }
     }
 

@@ -153,7 +153,7 @@ public final class LevelWatch implements TopologyListener {
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
                                 : ": " + String.join(", ", reasons)
-                                        + ". Start or upgrade these members, or remove their cluster.maxLevel setting"),
+                                        + ". Start or upgrade each member named, or remove its cluster.maxLevel setting"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

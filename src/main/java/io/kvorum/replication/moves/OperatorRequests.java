@@ -114,8 +114,8 @@ final class OperatorRequests {
                 throw new KvorumException(
                         FailureCode.NOT_READY,
                         node.id()
-                                + " cannot rejoin yet because the members may still need to copy its keys. Try again when all members are up and have"
-                                + " received their key ranges");
+                                + " cannot rejoin yet because the members may still be copying the keys it held. Try"
+                                + " again when all members are up and rebalancing has finished");
             }
             applied = applied.apply(node);
         }

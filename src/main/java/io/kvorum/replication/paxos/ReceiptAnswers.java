@@ -124,8 +124,8 @@ final class ReceiptAnswers {
         }
         throw new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "An earlier attempt of this write was applied, but its result is no longer available because the value is larger than "
-                        + LARGEST_VALUE + " bytes",
+                "This write was already applied, but its response cannot be repeated because the value is larger than "
+                        + LARGEST_VALUE + " bytes. Do not retry; read the key to get its current value",
                 Map.of(Attempt.REPEATABLE, false));
     }
 }

@@ -226,7 +226,7 @@ final class ReceiptBatch implements Change {
         String why = ageMillis > keepMillis
                 ? "The write id is " + ageMillis + " ms old, but write results are kept for only " + keepMillis
                         + " ms (check the client's clock)"
-                : "This write overlapped with another write to the same key after its id was issued";
+                : "This write overlapped with another write to the same key, so the node cannot tell if it is a duplicate";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
                         FailureCode.ID_TOO_OLD,
@@ -307,6 +307,6 @@ final class ReceiptBatch implements Change {
         write.answer()
                 .tryFail(new KvorumException(
                         mayBeWritten() ? FailureCode.OUTCOME_UNKNOWN : FailureCode.VOTERS_UNAVAILABLE,
-                        "The Paxos round for this key did not complete. Too few replicas answered in time"));
+                        "The Paxos round for this key timed out because too few replicas answered"));
     }
 }

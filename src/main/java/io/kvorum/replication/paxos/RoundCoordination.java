@@ -192,7 +192,7 @@ final class RoundCoordination {
             List<String> up =
                     quorum.nodes().stream().filter(ports.replicas()::admits).toList();
             obstacle = "The round needs "
-                    + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the replicas " + quorum.replicas())
+                    + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the key's replicas")
                     + ", but " + (up.isEmpty() ? "none" : "only " + String.join(", ", up)) + " can be reached";
             giveUp(unavailable());
         } else {
@@ -425,7 +425,7 @@ final class RoundCoordination {
             repair.heard(node, vote);
         }
         if (vote.later() != null) {
-            obstacle = "Node " + node + " has seen a newer round or write (timestamp " + vote.later() + ")";
+            obstacle = "A newer write or round reached " + node + " first (timestamp " + vote.later() + ")";
             shared.time().observe(vote.later());
         } else if (vote.failure() != null) {
             obstacle = "Error from " + node + ": " + vote.failure().getMessage();

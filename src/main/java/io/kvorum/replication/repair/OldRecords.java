@@ -118,8 +118,8 @@ public final class OldRecords {
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The record was rejected because the sender is no longer a member and the value is so old that it may"
-                            + " already have been deleted");
+                    "Rejected an old value from a node that is no longer a member, because the key may"
+                            + " have been deleted since");
         }
         return engine.merge(record);
     }

@@ -155,8 +155,8 @@ final class Follower {
         return new KvorumException(
                 FailureCode.OVERLOADED,
                 hasBegun && view.marks().fresh() != null
-                        ? "The client has not read all changes yet"
-                        : "The node is still synchronizing the watched keys with the other members");
+                        ? "The client is reading events more slowly than they arrive"
+                        : "The node is still fetching the latest state of the watched keys from their replicas");
     }
 
     /** Says whether the follower has everything then. */

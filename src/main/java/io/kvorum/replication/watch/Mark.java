@@ -233,6 +233,8 @@ final class Mark {
     private void giveUp() {
         result.tryFail(new KvorumException(
                 FailureCode.OVERLOADED,
-                "The node could not synchronize the watched keys within " + LIMIT_MILLIS / 1_000 + " seconds"));
+                "Timed out after " + LIMIT_MILLIS / 1_000
+                        + " seconds fetching the latest state of the watched keys from their replicas."
+                        + " Try again later, or watch fewer keys"));
     }
 }

@@ -206,7 +206,7 @@ public final class Watches implements Subsystem, TopologyListener {
         KvorumException why = new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
                 "Too few members are available for the watch: each key needs " + required
-                        + " of its replicas, but this node is isolated",
+                        + " of its replicas, but this node cannot reach most members. Use another node",
                 Map.of("required", required));
         allViews().forEach(view -> view.close(new WatchEvent.Stale(why)));
     }

@@ -28,7 +28,7 @@ final class Confirmation {
         if (!tally.absentMembers().isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    StallReason.awaiting("The confirmation needs all members", tally.absentMembers())
+                    StallReason.awaiting("The confirmation", tally.absentMembers())
                             .text());
         }
         if (tally.isUpToDate() && tally.allHaveReceived()) {

@@ -34,7 +34,7 @@ record StallReason(String text, boolean mayPass) {
                             "No member has a list of Paxos voters, but a node that left the cluster may still have one. To recover, "
                                     + CONFIRM,
                             false)
-                    : awaiting("The first election of Paxos voters needs all members", tally.absentMembers());
+                    : awaiting("The first election of Paxos voters", tally.absentMembers());
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
@@ -57,11 +57,11 @@ record StallReason(String text, boolean mayPass) {
                 false);
     }
 
-    static StallReason awaiting(String need, List<String> absent) {
+    static StallReason awaiting(String step, List<String> absent) {
         return new StallReason(
                 absent.isEmpty()
-                        ? need + " and is in progress"
-                        : need + " and is waiting for " + names(absent)
+                        ? step + " is in progress"
+                        : step + " cannot finish without " + names(absent)
                                 + ". Start any node that is down, or remove it with \"kvorum cluster leave\"",
                 true);
     }
@@ -70,7 +70,7 @@ record StallReason(String text, boolean mayPass) {
         VoterList voters = tally.lists().inForce();
         List<Voter> supporters = tally.supporters();
         if (supporters.size() >= voters.majority()) {
-            return awaiting("The election of new Paxos voters needs all new members", tally.awaitedNewcomers());
+            return awaiting("The election of new Paxos voters", tally.awaitedNewcomers());
         }
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
@@ -78,7 +78,7 @@ record StallReason(String text, boolean mayPass) {
         return new StallReason(
                 "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
                         + names(voters.ids()) + "). Waiting for " + described(tally, others)
-                        + ". Start these nodes with their original data directories. If that is not possible, " + CONFIRM,
+                        + ". Start each with its original data directory. If that is not possible, " + CONFIRM,
                 true);
     }
 
@@ -87,7 +87,7 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying reserved keys (keys managed by Paxos) from their previous replicas"
+                "The node is still copying the keys managed by Paxos from their previous replicas"
                         + (gone.isEmpty() ? "" : ", and cannot get them from " + described(tally, gone))
                         + (troubles.isEmpty() ? "" : " (" + String.join("; ", troubles) + ")")
                         + ". If a majority of a key's replicas are permanently lost, " + CONFIRM,
