@@ -167,7 +167,8 @@ public final class VertxBus implements Bus {
     private static KvorumException undelivered(String address, Throwable cause) {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return new KvorumException(
-                    FailureCode.NOT_READY, "The node is starting or stopping: no handler is registered at " + address);
+                    FailureCode.NOT_READY,
+                    "The node is starting or stopping, so its component " + address + " is not running; try again");
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }

@@ -38,7 +38,7 @@ public final class BodyMemory {
             taken.addAndGet(-bytes);
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "This request would exceed the memory limit for in-flight request and response bodies (" + before
+                    "The node has too little memory left for request and response bodies (" + before
                             + " of " + most + " bytes in use). Retry later, or increase the node's heap size",
                     Map.of("limit", most));
         }

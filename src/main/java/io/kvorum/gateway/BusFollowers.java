@@ -59,8 +59,8 @@ final class BusFollowers {
         // Not a refusal: the reader has to do what it does after any other stream that ends.
         KvorumException unknown = new KvorumException(
                 FailureCode.UNAVAILABLE,
-                "Unknown follower: the watch has ended, it was not polled for " + ABANDONED_MILLIS / 1_000
-                        + " seconds, or the node has restarted. Start a new watch with \"since\" to resume");
+                "The watch no longer exists. It was closed, was not polled for " + ABANDONED_MILLIS / 1_000
+                        + " seconds, or was lost in a node restart. Start a new watch with \"since\" to resume");
         return Future.succeededFuture(reply(new WatchEvents(List.of(new WatchEvent.Stale(unknown)), true)));
     }
 

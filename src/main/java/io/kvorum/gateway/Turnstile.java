@@ -55,7 +55,8 @@ final class Turnstile {
         waiting.remove(late);
         late.turn()
                 .fail(new KvorumException(
-                        FailureCode.DEADLINE_EXPIRED, "The request timed out waiting behind other large writes"));
+                        FailureCode.DEADLINE_EXPIRED,
+                        "The request timed out while queued behind large writes and was not applied; try again"));
         letIn();
     }
 

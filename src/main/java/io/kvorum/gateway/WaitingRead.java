@@ -140,7 +140,7 @@ public final class WaitingRead {
             answer.tryFail(
                     failure != null
                             ? failure
-                            : new KvorumException(FailureCode.NOT_READY, "The node is no longer watching the key"));
+                            : new KvorumException(FailureCode.NOT_READY, "The long poll was interrupted; try again"));
             return;
         }
         events.events().forEach(this::apply);

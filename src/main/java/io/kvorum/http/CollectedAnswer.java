@@ -68,8 +68,8 @@ final class CollectedAnswer {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "The key list exceeds " + MAX_BYTES
-                            + " bytes and could be silently truncated over HTTP/1.0 with TLS. Use HTTP/1.1 (in nginx: proxy_http_version"
-                            + " 1.1), or paginate with \"limit\" and \"after\"");
+                            + " bytes, the limit for HTTP/1.0 over TLS, where a truncated response would go unnoticed."
+                            + " Use HTTP/1.1 (in nginx, set proxy_http_version 1.1), or paginate with \"limit\" and \"after\"");
         }
         memory.accept(more);
     }

@@ -32,8 +32,8 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "Certificate common name {} was removed from the accounts file. If that certificate allows serverAuth, this node could"
-                        + " mistake its holder for a new node after a restart. To prevent this, restore the account and revoke it instead",
+                "The account for certificate common name {} was deleted. If its certificate allows serverAuth, this node could"
+                        + " mistake that client for a new node after a restart. Restore the account and revoke it instead of deleting it",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

@@ -96,7 +96,7 @@ final class Jwts {
 
     private Verdict check(String token, String source) {
         if (forgeries.isOut(source)) {
-            throw FailedLogins.tooMany("Verification of new JWTs is paused; retry in a second");
+            throw FailedLogins.tooMany("The JWT was not checked; retry in a second");
         }
         JsonObject claims = keys.claims(token);
         if (claims == null) {
@@ -104,12 +104,12 @@ final class Jwts {
             return Verdict.refused("is malformed, or is not signed by any key in jwt.keysFile");
         }
         if (!config.issuer().equals(claims.getValue("iss"))) {
-            return Verdict.refused("has the wrong issuer: iss must be " + config.issuer());
+            return Verdict.refused("has the wrong issuer; its iss claim must be " + config.issuer());
         }
         Object audience = claims.getValue("aud");
         if (!config.audience().equals(audience)
                 && !(audience instanceof JsonArray all && all.contains(config.audience()))) {
-            return Verdict.refused("has the wrong audience: aud must include " + config.audience());
+            return Verdict.refused("has the wrong audience; its aud claim must include " + config.audience());
         }
         if (!(claims.getValue("exp") instanceof Number until
                 && claims.getValue("nbf", 0) instanceof Number from

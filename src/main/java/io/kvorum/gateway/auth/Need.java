@@ -53,7 +53,9 @@ public enum Need {
     public KvorumException unauthenticated(String why) {
         return new KvorumException(
                 FailureCode.UNAUTHENTICATED,
-                "The request needs the " + right + " permission. " + why,
+                isForNodesOnly()
+                        ? "Node authentication failed. " + why
+                        : why + ". The request needs the " + right + " permission",
                 Map.of("right", right));
     }
 }

@@ -46,7 +46,7 @@ final class LayoutBody {
                 (Boolean) fields.get("zones"),
                 members(fields));
         if (described(request).isEmpty()) {
-            throw invalid("The body specifies no change; expected at least one of n, w, r, zones and members");
+            throw invalid("The body specifies no change; expected at least one of the fields n, w, r, zones and members");
         }
         return new SetLayout(request, fields.flag("dryRun"));
     }
@@ -70,7 +70,7 @@ final class LayoutBody {
         if (number != null && (number < 1 || number > QuorumSpec.MAX_N)) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    name + " must be between 1 and " + QuorumSpec.MAX_N + " replicas, got " + number);
+                    "\"" + name + "\" must be between 1 and " + QuorumSpec.MAX_N + " replicas, got " + number);
         }
         return number == null ? null : (Integer) number.intValue();
     }

@@ -43,8 +43,8 @@ public final class RequestKeys {
     public static KvorumException changed() {
         return new KvorumException(
                 FailureCode.INVALID_KEY,
-                "The key in the path does not match the client's checksum (" + KeyChecksum.HEADER
-                        + "), so the request was rejected. A proxy has rewritten the path. Configure the proxy to forward paths"
+                "A proxy has rewritten the request path, so the key no longer matches the " + KeyChecksum.HEADER
+                        + " header. The request was rejected. Configure the proxy to forward paths"
                         + " unchanged (in nginx, use proxy_pass without a path or trailing slash)");
     }
 }

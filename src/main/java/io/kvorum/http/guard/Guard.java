@@ -136,10 +136,10 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "A node must present a certificate from the cluster's CA that allows serverAuth and clientAuth and has the node id as its"
-                        + " common name. Alternatively, give all nodes the same access.clusterSecretFile"
-                : "Nodes authenticate each other with access.clusterSecretFile, or by TLS with tls.authoritiesFile; the setting must"
-                        + " match on both nodes";
+                ? "The sender presented no node certificate. Give it a certificate from the cluster's CA that allows serverAuth and"
+                        + " clientAuth and has the node id as its common name, or give all nodes the same access.clusterSecretFile"
+                : "The sender presented no node credentials that this node accepts. Configure both nodes with the same"
+                        + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
     }
 
     private static String howToLogIn(Certified certified, TlsState state) {

@@ -59,8 +59,9 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "it must have the node id or tls.nodeCommonName as its only common name, allow serverAuth and clientAuth, and be issued"
-                            + " by a CA in tls.authoritiesFile. Alternatively, give all nodes the same access.clusterSecretFile");
+                    "its issuer, key usage or common name is wrong. Use a certificate from a CA in tls.authoritiesFile that allows"
+                            + " serverAuth and clientAuth and whose only common name is the node id or tls.nodeCommonName."
+                            + " Alternatively, give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
@@ -78,7 +79,7 @@ final class NodeProof {
             return because(certified, "its subject alternative names include no host name or IP address");
         }
         return control.asksNewcomersForSecret() && (known == null || !known.knows(id))
-                ? because(certified, "this cluster also requires its shared secret. Set access.clusterSecretFile on the new node")
+                ? Optional.of("A certificate alone is not enough to join this cluster. Set access.clusterSecretFile on the new node")
                 : Optional.empty();
     }
 

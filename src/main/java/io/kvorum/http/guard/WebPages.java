@@ -18,7 +18,7 @@ public final class WebPages {
 
     /** By default nginx sends the name of its {@code upstream} block, which the user has never typed. */
     private static final String BEHIND_A_PROXY =
-            ". If you requested a different name, configure your proxy to forward the original Host header (in nginx:"
+            ". If a proxy changed the host name, configure it to forward the original Host header (in nginx, use"
                     + " proxy_set_header Host $host)";
 
     /** The node's own names, with those of {@code http.hosts}. */
@@ -67,8 +67,8 @@ public final class WebPages {
                     FailureCode.FOREIGN_HOST,
                     "The console is not served at the host name "
                             + request.authority().host()
-                            + " because the node allows anonymous access. Use an IP address or localhost, enable accounts, or list the"
-                            + " node's host names in http.hosts (the API then rejects all other names)"
+                            + " because authentication is not required on this node. Use an IP address or localhost, enable accounts, or"
+                            + " list the node's host names in http.hosts (the API then rejects all other names)"
                             + BEHIND_A_PROXY);
         }
     }
@@ -118,7 +118,7 @@ public final class WebPages {
             throw new KvorumException(
                     FailureCode.FOREIGN_ORIGIN,
                     "POST " + pattern + " is not allowed from this web page (Origin: " + origin
-                            + "). Use the command line or a client that sends no Origin header, or see http.origins");
+                            + "). Add the origin to http.origins, or use a client that sends no Origin header");
         }
     }
 }

@@ -77,7 +77,7 @@ public final class ServingCheck {
         if (!holdsRanges(known)) {
             throw readGate.isConfirmed()
                     ? refusal("receiving", "The node is still receiving its data from other members")
-                    : refusal("unconfirmed", "The node is waiting for another member to confirm that no local data is missing");
+                    : refusal("unconfirmed", "The node is checking with other members whether it has lost data");
         }
         // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
         if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
@@ -89,8 +89,8 @@ public final class ServingCheck {
         if (missing > 0) {
             throw refusal(
                     "unreached",
-                    "The node has not yet been contacted by " + missing
-                            + " of its reachable peers. If this persists, check that"
+                    "The node is waiting for " + missing
+                            + " of its peers to connect to it. If this persists, check that"
                             + " all members can connect to its http.advertised address");
         }
         if (warmUp != null && known.memberIds().size() > 1 && !warmUp.isOver()) {

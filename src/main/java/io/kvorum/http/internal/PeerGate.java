@@ -334,7 +334,7 @@ public final class PeerGate {
                 + ". quorum.n and cluster.vnodes must be the same on all nodes of a cluster. "
                 + (alone
                         ? "Since " + node + " is the only member so far, restart it with \"" + flags(theirs)
-                                + "\" and use these flags from now on"
+                                + "\" and keep these flags for later starts"
                         : "Restart the new node with the existing cluster's settings"
                                 + (isNew ? " (start " + caller + " with \"" + flags(placement) + "\")" : ""));
     }

@@ -59,10 +59,9 @@ enum Envelope {
             case FORM ->
                 new KvorumException(
                         FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                        "The body was sent as a form (" + MediaType.FORM_NAME
-                                + ", the default for curl -d) and is not a valid JSON request. "
-                                + refusal.getMessage()
-                                + ". Send Content-Type: application/json with a valid request, or "
+                        refusal.getMessage() + ". Form data (" + MediaType.FORM_NAME
+                                + ", the default for curl -d) is read as JSON. Send valid JSON with"
+                                + " Content-Type: application/json, or use "
                                 + AS_IT_IS);
             default -> refusal;
         };

@@ -60,7 +60,7 @@ final class Handshake extends ChannelDuplexHandler {
         place = port.begin(
                 from,
                 () -> refuse(
-                        TlsPort.Refusal.CROWDED, "too many handshakes are in progress, and this address has more of them than any other"));
+                        TlsPort.Refusal.CROWDED, "too many handshakes are in progress, and this client address has the most"));
         alarm = scheduler.after(
                 PATIENCE_MILLIS, () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));
     }

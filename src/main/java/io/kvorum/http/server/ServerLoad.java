@@ -45,8 +45,8 @@ public final class ServerLoad {
         this.connectedFollowers = followers.part(
                 limits.followers(),
                 (limits.shortage() == null ? "increase limits.connections" : "increase the open file limit (ulimit -n)")
-                        + ". Watches and long polls may use three quarters of the " + limits.open()
-                        + " connections that this setting allows");
+                        + ". Watches and long polls may use at most three quarters of the node's " + limits.open()
+                        + " connections");
         if (limits.serious()) {
             LOG.warn(limits.shortage());
         } else if (limits.shortage() != null) {

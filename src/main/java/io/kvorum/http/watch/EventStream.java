@@ -61,7 +61,8 @@ final class EventStream implements UnsentEvents.Reader {
         if (encoded == null) {
             KvorumException full = new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The memory limit for unread watch events was reached. Resume the watch, and increase the node's heap size if this recurs");
+                    "The watch was closed because the node's buffer for unread events is full. Resume the watch. If this recurs, increase"
+                            + " the node's heap size");
             watch.close();
             take(new WatchEvents(List.of(new WatchEvent.Stale(full)), true));
             return;

@@ -185,7 +185,7 @@ class WatchRoutesTest {
         assertRefused(api.send("GET", "/kv/k?wait=1s", "If-None-Match", "true"), 400, "If-None-Match must be");
         assertThat(api.sendBody("POST", "/kv", "[{\"op\":\"get\",\"key\":\"k\",\"wait\":1}]")
                         .text())
-                .contains("cannot have \\\"wait\\\"");
+                .contains("\\\"wait\\\" is not allowed in a batch");
         assertThat(api.send("GET", "/kv/k?watch=false").status()).isEqualTo(404);
         assertThat(followers.requests()).isEmpty();
     }
