@@ -34,7 +34,7 @@ public final class Introduction {
                 return Future.failedFuture(failure);
             }
             LOG.warn(
-                    "{}. This node is already a member, so it is starting with its stored member list",
+                    "{}. Starting anyway, because this node is already a member and has a stored member list",
                     failure.getMessage());
             return Future.succeededFuture();
         });

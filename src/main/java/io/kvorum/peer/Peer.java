@@ -87,8 +87,8 @@ final class Peer {
     synchronized KvorumException down() {
         return new KvorumException(
                 FailureCode.UNAVAILABLE,
-                "Node " + node + " at " + address + " is down after " + health.consecutiveFailures()
-                        + " failed calls; retrying with backoff");
+                "Node " + node + " at " + address + " is down (consecutive failed requests: "
+                        + health.consecutiveFailures() + "). Reconnecting in the background");
     }
 
     void answered(String sicknessOrNull) {
@@ -191,13 +191,21 @@ final class Peer {
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
-                LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, why.getMessage());
+                LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, reason(why));
             }
         } else if (!reported) {
-            LOG.warn("Node {} at {} is down, retrying with backoff: {}", node, address, why.getMessage());
+            LOG.warn("Node {} at {} is down, retrying with backoff: {}", node, address, reason(why));
             reported = true;
         }
         health.failed(now);
+    }
+
+    /** For a log line that has already named the peer and said that it does not answer. */
+    private String reason(KvorumException why) {
+        String where = "Node " + node + " at " + address;
+        return String.valueOf(why.getMessage())
+                .replace(where + PeerHttp.UNREACHABLE, "")
+                .replace(where + PeerHttp.SILENT, "");
     }
 
     private boolean mayNotHaveStarted(KvorumException why, long nowNanos) {

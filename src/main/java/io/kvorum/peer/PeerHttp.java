@@ -32,6 +32,9 @@ import java.util.function.Supplier;
  * nobody at the address was certainly not applied; one that was sent and not answered may have been.
  */
 final class PeerHttp {
+    static final String UNREACHABLE = " cannot be reached: ";
+    static final String SILENT = " did not respond: ";
+
     private static final Set<FailureCode> MEANING_ABSENT =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
 
@@ -112,7 +115,7 @@ final class PeerHttp {
                 .compose(reply -> {
                     if (isTurnedAway(reply)) {
                         return Future.failedFuture(new ConnectException(
-                                "access was denied. " + problem(reply).getMessage()));
+                                "it denied access to this node. " + problem(reply).getMessage()));
                     }
                     // What a node of another cluster says of itself is no news of this one.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
@@ -204,7 +207,7 @@ final class PeerHttp {
         String answering = response.header(InternalHeaders.NODE);
         return node.equals(answering)
                 ? Future.succeededFuture(response)
-                : Future.failedFuture(new IOException("a different node (" + answering + ") answered"));
+                : Future.failedFuture(new IOException("a different node (" + answering + ") answered at that address"));
     }
 
     /** What a failed call means for what it carried. */
@@ -225,12 +228,12 @@ final class PeerHttp {
                 || failure instanceof ConnectTimeoutException
                 || failure instanceof NoRouteToHostException
                 || failure instanceof UnknownHostException) {
-            return new KvorumException(FailureCode.UNAVAILABLE, where + " cannot be reached: " + failure.getMessage());
+            return new KvorumException(FailureCode.UNAVAILABLE, where + UNREACHABLE + failure.getMessage());
         }
         if (failure instanceof ConnectionPoolTooBusyException) {
-            return new KvorumException(FailureCode.OVERLOADED, where + " has too many calls waiting for a connection");
+            return new KvorumException(FailureCode.OVERLOADED, where + " is busy: all connections to it are in use");
         }
-        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + " did not respond: " + failure.getMessage());
+        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + SILENT + failure.getMessage());
     }
 
     /**

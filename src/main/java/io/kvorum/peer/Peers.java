@@ -262,7 +262,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onFailure(failure -> LOG.info(
-                        "Could not send the member list (epoch {}) to {}, which will receive it with the next request: {}",
+                        "Could not send the member list (epoch {}) to {}, which will receive it with the next request. {}",
                         current.epoch(),
                         node,
                         failure.getMessage()))
@@ -278,7 +278,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             return Future.succeededFuture();
         }
         return learnFrom(address)
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The sender at " + address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.explained("The requesting node at " + address, failure)))
                 .mapEmpty();
     }
 
@@ -294,7 +294,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     public Future<Void> tell(String address) {
         return http.ask(PeerCalls.LEARN, membership.topology(), null, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The join target at " + address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.explained("The node at " + address, failure)))
                 .mapEmpty();
     }
 

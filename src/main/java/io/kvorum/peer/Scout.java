@@ -178,6 +178,6 @@ public final class Scout {
                 .compose(reply -> reply.status() / 100 == 2
                         ? Future.<Void>succeededFuture()
                         : Future.failedFuture(PeerHttp.problem(reply)))
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The join target at " + address, failure)));
+                .recover(failure -> Future.failedFuture(PeerHttp.explained("The node at " + address, failure)));
     }
 }

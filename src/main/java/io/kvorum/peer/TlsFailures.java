@@ -26,7 +26,7 @@ final class TlsFailures {
     static Throwable ofHandshake(Throwable failure, String host) {
         if (meansPlain(failure)) {
             return unsent(
-                    "the peer does not speak TLS, but this node has tls.mode=required. Set tls.mode=optional on all nodes until they all have TLS",
+                    "the peer does not speak TLS, but this node has tls.mode=required. Set tls.mode=optional until every node has TLS enabled",
                     failure);
         }
         if (has(failure, CertificateExpiredException.class) || has(failure, CertificateNotYetValidException.class)) {

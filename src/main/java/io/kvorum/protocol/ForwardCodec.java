@@ -184,7 +184,7 @@ public final class ForwardCodec {
         int length = body[body.length - 1] == '\n' ? body.length - 1 : body.length;
         Record record = RecordCodec.decode(Arrays.copyOfRange(body, end + 1, Math.max(end + 1, length)));
         if (!record.key().equals(key)) {
-            throw MalformedRecordException.content("The response is for the wrong key");
+            throw MalformedRecordException.content("The response to a forwarded request is for the wrong key");
         }
         return readHead(record, body, end);
     }

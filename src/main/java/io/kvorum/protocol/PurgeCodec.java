@@ -114,7 +114,8 @@ public final class PurgeCodec {
         for (byte[] line : ResultLines.split(body, expected)) {
             boolean yes = ResultLines.is(line, TRUE);
             if (!yes && !ResultLines.is(line, FALSE)) {
-                throw new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer's response is neither true nor false");
+                throw new KvorumException(
+                        FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed purge response: expected true or false");
             }
             answers.add(yes);
         }

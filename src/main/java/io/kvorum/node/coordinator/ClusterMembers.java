@@ -253,7 +253,10 @@ final class ClusterMembers implements Members.Ports {
         dependents.levelRisen().run();
         for (Level known : Level.values()) {
             if (known.number() == level) {
-                LEVELS.info("Now using protocol level {}, which all members support. Adds: {}", level, known.added());
+                LEVELS.info(
+                        "All members support protocol level {}, so this node now uses it. New in this level: {}",
+                        level,
+                        known.added());
             }
         }
     }

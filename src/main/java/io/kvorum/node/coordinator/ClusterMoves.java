@@ -99,12 +99,12 @@ final class ClusterMoves implements MovePorts, TopologyListener {
     }
 
     private static String described(Move move) {
-        return "members " + move.members().ids()
+        return "the layout with members " + move.members().ids()
                 + (move.members().zones().isEmpty()
                         ? ""
-                        : " in zones "
+                        : ", zones "
                                 + new TreeSet<>(move.members().zones().values()))
-                + (move.quorum() == null ? "" : " with " + move.quorum().text());
+                + (move.quorum() == null ? "" : " and quorum settings " + move.quorum().text());
     }
 
     private void warnOfFlags(QuorumSpec electedOrNull) {

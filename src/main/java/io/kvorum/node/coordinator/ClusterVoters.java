@@ -120,7 +120,8 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public Future<Void> discardReservedKeys() {
         LOG.info(
-                "This node is no longer a Paxos voter. Removing its copies of reserved keys, which the current voters now hold");
+                "This node is no longer a Paxos voter. Removing its copies of reserved keys (keys managed by Paxos), which the"
+                        + " current voters now hold");
         return storage.discardReservedKeys();
     }
 
@@ -154,11 +155,11 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public void changed(VoterLists lists) {
-        LOG.info("The Paxos voters are now {} (list {})", lists.inForce().ids(), lists.name());
+        LOG.info("The Paxos voters are now {} (voter list {})", lists.inForce().ids(), lists.name());
     }
 
     @Override
     public void stalled(String reason) {
-        LOG.warn("Conditional writes are refused. {}", reason);
+        LOG.warn("Conditional writes are being rejected. {}", reason);
     }
 }

@@ -230,7 +230,7 @@ public final class OwnStorage implements RepairStorage {
                 && request.buckets() != null
                 && !request.buckets().ranges().minus(held).isEmpty()) {
             return Future.failedFuture(
-                    new KvorumException(FailureCode.UNAVAILABLE, "The node is still receiving these key ranges"));
+                    new KvorumException(FailureCode.UNAVAILABLE, "The node is still copying the requested key ranges"));
         }
         return ask(new StorageMessages.ScanBuckets(request));
     }

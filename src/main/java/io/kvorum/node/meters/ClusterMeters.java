@@ -61,7 +61,7 @@ public final class ClusterMeters {
         Gauge.builder("kvorum.nodes.joining", membership, held -> held.topology()
                         .joining()
                         .size())
-                .description("Nodes waiting to join in a layout change")
+                .description("Nodes waiting to become members")
                 .register(registry);
     }
 
@@ -75,7 +75,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description(
-                        "1 while the Paxos voters differ from the members, or this node needs keys before it can vote")
+                        "1 while the Paxos voters lag behind a membership change, or this node must copy keys before voting")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Paxos requests rejected because this node had no voter list or could not vote")
@@ -145,7 +145,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, NodeHealth health) {
         for (Sickness sickness : Sickness.values()) {
             Gauge.builder("kvorum.sick", () -> health.diagnosis().confirmed() == sickness ? 1 : 0)
-                    .description("1 while the node is unhealthy for the labelled reason")
+                    .description("1 while the node is unhealthy; the label gives the reason")
                     .tag("reason", sickness.wireName())
                     .register(registry);
         }

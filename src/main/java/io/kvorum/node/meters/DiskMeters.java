@@ -50,7 +50,7 @@ public final class DiskMeters {
         gauge(registry, "kvorum.disk.reserve.bytes", "Free disk space below which writes are refused", () ->
                 (double) (reserveBytes + table.reserveBytes()));
         gauge(registry, "kvorum.wal.bytes", "Disk space used by the write-ahead log", () -> logBytes);
-        gauge(registry, "kvorum.table.bytes", "Size of the disk engine's table", () -> (double) table.bytes());
+        gauge(registry, "kvorum.table.bytes", "Size of the RocksDB files", () -> (double) table.bytes());
         gauge(registry, "kvorum.table.compaction.pending.bytes", "Bytes that compaction has yet to rewrite", () ->
                 (double) table.pendingCompactionBytes());
         gauge(registry, "kvorum.table.memory.bytes", "Memory used by the disk engine's cache and write buffers", () ->

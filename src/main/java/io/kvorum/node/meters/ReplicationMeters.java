@@ -17,7 +17,7 @@ public final class ReplicationMeters implements ReplicationListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.replication");
     private static final String REPAIRS = "Records repaired on a replica by read repair or anti-entropy";
 
-    private static final String ROUNDS = "Paxos rounds for conditional writes and other requests on reserved keys";
+    private static final String ROUNDS = "Paxos rounds for conditional writes and other requests on Paxos-managed keys";
 
     private final MeterRegistry registry;
     private final Map<Kind, Map<Result, Counter>> requests = new EnumMap<>(Kind.class);
@@ -137,7 +137,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void comparing(Set<String> nodes) {
-        LOG.info("Starting anti-entropy with {}, which may have missed writes", nodes);
+        LOG.info("Starting anti-entropy with {}, which may have missed writes", String.join(", ", nodes));
     }
 
     @Override
@@ -147,7 +147,7 @@ public final class ReplicationMeters implements ReplicationListener {
         } else {
             LOG.info(
                     "Finished anti-entropy with {}: {} records compared individually, {} repaired",
-                    nodes,
+                    String.join(", ", nodes),
                     records,
                     repaired);
         }
@@ -179,10 +179,10 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
         } else {
             LOG.info(
-                    "Removed {} tombstones older than tombstones.keepSeconds. The rest are kept until members {} respond and confirm"
-                            + " that they hold no older writes to those keys",
+                    "Removed {} tombstones older than tombstones.keepSeconds. More can be removed once every member has confirmed"
+                            + " that it holds no older writes to the deleted keys. Still waiting for {}",
                     count,
-                    silent);
+                    String.join(", ", silent));
         }
     }
 
@@ -194,8 +194,9 @@ public final class ReplicationMeters implements ReplicationListener {
                             + " been deleted");
         } else {
             LOG.warn(
-                    "This node cannot finish checking its old data files for deleted keys. Make sure that nodes {} are running and are not out of space",
-                    awaited);
+                    "This node cannot finish checking its old data files for deleted keys, and is waiting for {}. Make sure that"
+                            + " every member is running and has free space",
+                    String.join(", ", awaited));
         }
     }
 }

@@ -99,7 +99,7 @@ public final class StorageMeters implements StorageListener {
                 .register(registry);
         gauge(
                 "kvorum.table.record.bytes",
-                "Uncompressed size of the records in the disk engine's table",
+                "Uncompressed size of the records in RocksDB",
                 () -> tableRecordBytes.getAsLong());
     }
 
@@ -149,13 +149,14 @@ public final class StorageMeters implements StorageListener {
     public void fatal(Throwable cause) {
         if (cause instanceof FsyncFailedException failed && failed.isForWantOfRoom()) {
             LOG.error(
-                    "{}. This node is stopping because the disk ran out of space after it had accepted writes. Free some space, then restart the node",
+                    "This node is stopping because the disk ran out of space while flushing writes. Free some space, then restart the"
+                            + " node. Cause: {}",
                     cause.getMessage(),
                     cause);
         } else if (cause instanceof DamagedTableException) {
             LOG.error("This node is stopping. {}", cause.getMessage(), cause);
         } else if (cause instanceof IOException) {
-            LOG.error("The disk cannot be trusted any more; this node is stopping", cause);
+            LOG.error("This node is stopping because its disk cannot be trusted after an I/O error", cause);
         } else {
             LOG.error(
                     "The storage engine failed; this node is stopping. All acknowledged writes are in its write-ahead log",

@@ -37,16 +37,20 @@ public final class TransferMeters implements TransferListener {
     public void behind(Life remembered) {
         losses.increment();
         LOG.warn(
-                "This node has lost data: its disk was replaced, rolled back or corrupted (other members last saw it as incarnation {})."
-                        + " It will copy its key ranges from the other replicas automatically, and will not serve reads for them until then",
+                "This node has lost data: its disk was replaced, rolled back or corrupted, and no longer matches the state that other"
+                        + " members last saw ({}). The node will copy its key ranges from the other replicas automatically, and will not serve"
+                        + " reads for them until then",
                 remembered);
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
-                "Receiving key ranges ({}% of the ring, epoch {}) from {}. A complete transfer is needed from {} of these nodes",
-                String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), sources, needed);
+                "Copying {}% of the key space to this node for member list epoch {}. The transfer needs a full copy from {} of these nodes: {}",
+                String.format(Locale.ROOT, "%.1f", 100 * share),
+                topology.epoch(),
+                needed,
+                String.join(", ", sources));
     }
 
     @Override
@@ -69,7 +73,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void finished(Topology topology, long count) {
         LOG.info(
-                "Transfer complete: this node has all its key ranges for epoch {} ({} records received)",
+                "Transfer complete: this node has all its key ranges for member list epoch {} ({} records received)",
                 topology.epoch(),
                 count);
     }

@@ -220,7 +220,7 @@ public final class Discovery {
             if (Introduction.isRefusal(failure)) {
                 found.tryFail(failure);
             } else {
-                report("Trying to join the cluster: " + failure.getMessage(), true);
+                report("Could not join the cluster yet; retrying. " + failure.getMessage(), true);
                 again(backoff.delayMillis(rounds));
             }
         });
@@ -253,13 +253,14 @@ public final class Discovery {
             fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
-        String founders = arrival.needsAllFounders() ? "all" : "a majority";
-        String running = arrival.needsAllFounders() ? "" : ", including every running node,";
+        String founders = arrival.needsAllFounders()
+                ? "all nodes in cluster.peers"
+                : "a majority of the nodes in cluster.peers, including all that are running,";
         report(
                 (arrival.join() == null
-                                ? "Waiting to find an existing cluster, or for " + founders
-                                        + " of the new nodes in cluster.peers" + running + " to form a new one: "
-                                : "Waiting to join the cluster: ")
+                                ? "Waiting for peers. This node will join their cluster if they have one, or form a new cluster once "
+                                        + founders + " are ready. "
+                                : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());
         again(arrival.join() == null ? FOUNDERS_LOOK_MILLIS : backoff.delayMillis(rounds));

@@ -77,8 +77,8 @@ public final class StorageQueue {
         StorageDemand demand = StorageDemand.of(question);
         long held = bytes.get();
         if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > maxBytes) {
-            return Future.failedFuture(overloaded("Requests waiting for the disk are using " + held
-                    + " bytes of memory, and the limit is " + maxBytes));
+            return Future.failedFuture(overloaded("The request was rejected because queued requests already use " + held
+                    + " of the " + maxBytes + " bytes allowed"));
         }
         bytes.addAndGet(demand.bytes());
         Waiting waiting = new Waiting(question, demand, clock.nanoTime());
@@ -119,7 +119,7 @@ public final class StorageQueue {
     private Future<?> answer(Waiting waiting) {
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - waiting.arrivedNanos);
         if (waiting.demand.bytes() > 0 && waitedMillis > maxWaitMillis) {
-            return Future.failedFuture(overloaded("The request has waited " + waitedMillis + " ms for the disk"));
+            return Future.failedFuture(overloaded("The request was rejected after waiting " + waitedMillis + " ms"));
         }
         try {
             return service.apply(waiting.question);
@@ -130,6 +130,6 @@ public final class StorageQueue {
     }
 
     private static KvorumException overloaded(String what) {
-        return new KvorumException(FailureCode.OVERLOADED, what + ": the disk is hung or too slow");
+        return new KvorumException(FailureCode.OVERLOADED, "The disk is hung or too slow. " + what);
     }
 }

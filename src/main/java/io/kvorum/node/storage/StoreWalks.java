@@ -97,7 +97,7 @@ final class StoreWalks {
             }
         }
         throw new KvorumException(
-                FailureCode.INVALID_REQUEST, "Cursor " + asked.cursor() + " no longer exists; restart the scan");
+                FailureCode.INVALID_REQUEST, "Scan cursor " + asked.cursor() + " no longer exists; restart the scan");
     }
 
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {

@@ -42,7 +42,7 @@ final class StoredVotes {
     private PendingVote take(Step step, boolean hasRoom) {
         try {
             if (!hasRoom && step.record() == null) {
-                throw new KvorumException(FailureCode.OVERLOADED, "The record did not fit in the response");
+                throw new KvorumException(FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
             }
             return engine.vote(step, clock.wallMillis());
         } catch (KvorumException refused) {
