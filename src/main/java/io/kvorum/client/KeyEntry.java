@@ -53,7 +53,7 @@ public record KeyEntry(
      */
     public Value value() {
         if (isPrefix()) {
-            throw new NoSuchElementException("The entry is a prefix, which has no value: check isPrefix() first");
+            throw new NoSuchElementException("The entry is a key prefix and has no value; check isPrefix() first");
         }
         List<SiblingView> live =
                 siblings.stream().filter(sibling -> !sibling.tombstone()).toList();

@@ -58,8 +58,9 @@ public record KvClientOptions(
         checkTimeout(connectTimeout);
         checkTimeout(backoff);
         if (connections < 1 || waitQueue < 1 || maxAnswerBytes < 1) {
-            throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes must be at least 1, got "
-                    + connections + ", " + waitQueue + ", " + maxAnswerBytes);
+            throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes must be at least 1, got"
+                    + " connections=" + connections + ", waitQueue=" + waitQueue + ", maxAnswerBytes="
+                    + maxAnswerBytes);
         }
     }
 

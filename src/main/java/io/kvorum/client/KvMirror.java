@@ -125,9 +125,8 @@ public final class KvMirror implements AutoCloseable {
     }
 
     private static MirrorStatus unconfirmed(Instant syncedAt) {
-        String reason = "The mirror may be stale: no node has confirmed in the last "
-                + WatchTransport.SILENCE.toSeconds()
-                + " seconds that it is up to date. Check for a slow listener";
+        String reason = "The mirror may be stale: no node has confirmed its contents for "
+                + WatchTransport.SILENCE.toSeconds() + " seconds. Check whether a slow listener is delaying updates";
         return new MirrorStatus(State.STALE, syncedAt, reason, null);
     }
 
@@ -224,7 +223,7 @@ public final class KvMirror implements AutoCloseable {
             return;
         }
         if (failure != null && status.syncedAt() != null) {
-            LOG.warn("A mirror has stopped and will receive no more updates: {}", failure.getMessage());
+            LOG.warn("A mirror has stopped and will receive no more updates. {}", failure.getMessage());
         }
         publish(ended(failure));
         ready.tryFail(failure != null ? failure : WatchAnswers.passing(status.reason(), null));

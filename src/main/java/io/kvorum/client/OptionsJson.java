@@ -123,7 +123,8 @@ final class OptionsJson {
         }
         String text = said.text(name);
         if (text.isBlank() || text.contains("-----BEGIN") || text.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("\"" + name + "\" must be the path of a file, not its contents");
+            throw new IllegalArgumentException(
+                    "The client option \"" + name + "\" must be the path of a file, not its contents");
         }
         return Path.of(text);
     }
@@ -149,7 +150,8 @@ final class OptionsJson {
         long number = said.number(name);
         if (number < 1 || number > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" must be between 1 and " + Integer.MAX_VALUE + ", got " + number);
+                    "The client option \"" + name + "\" must be between 1 and " + Integer.MAX_VALUE
+                            + ", got " + number);
         }
         return (int) number;
     }

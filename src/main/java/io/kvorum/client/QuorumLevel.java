@@ -19,9 +19,9 @@ public record QuorumLevel(String text) {
      */
     public QuorumLevel {
         if (!WORDS.contains(text) && !isPositiveNumber(text)) {
-            throw new IllegalArgumentException("The quorum must be \"one\", \"quorum\", \"all\" or a positive"
-                    + " integer, got \""
-                    + text + "\". Reads also accept \"linearizable\"");
+            throw new IllegalArgumentException("Invalid quorum level \"" + text
+                    + "\": expected \"one\", \"quorum\", \"all\", a number of replicas (at least 1) or, for reads,"
+                    + " \"linearizable\"");
         }
     }
 

@@ -116,7 +116,8 @@ final class Acquisition {
             Lease lease = new Lease(loop, key, options, written, sentNanos);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
-                        "The lock lease expired before the node responded; increase the lease or the margin"));
+                        "The lock was not acquired, because its lease expired before the node responded. Increase the"
+                            + " lease or margin in LockOptions"));
             }
             lease.keep();
             return Future.succeededFuture(lease);

@@ -100,7 +100,9 @@ public final class KvLock implements Lock {
     Future<Void> unlockOrLog() {
         return unlock().otherwise(failure -> {
             LOG.warn(
-                    "The lock {} may remain held until its lease expires: {}", Json.encode(name), failure.getMessage());
+                    "Failed to release the lock {}, so it may remain held until its lease expires. {}",
+                    Json.encode(name),
+                    failure.getMessage());
             return null;
         });
     }

@@ -118,7 +118,7 @@ public final class KvSessionStore implements SessionStore {
         } catch (RuntimeException e) {
             // A failure would lock the browser out for as long as it has the cookie.
             LOG.warn(
-                    "The session in {} cannot be read and is treated as expired: {}",
+                    "The session stored under the key {} cannot be read and is treated as expired. Cause: {}",
                     read.key(),
                     Json.encode(e.toString()));
             return null;

@@ -129,8 +129,8 @@ class CredentialsTest {
                         authority.node(
                                 "old", node -> node.addSanIpAddress("127.0.0.1").notAfter(yesterday)),
                         "TLSv1.3"),
-                "has expired; renew");
-        isNotSent(plain(FailureCode.NOT_FOUND).authorities(authority.file()), "use http://");
+                "has expired. Renew");
+        isNotSent(plain(FailureCode.NOT_FOUND).authorities(authority.file()), "Use http://");
     }
 
     @ParameterizedTest

@@ -36,33 +36,32 @@ public final class Handshakes {
     /** The end of a sentence about the endpoint. */
     public static String explain(Endpoint endpoint, Throwable failure) {
         if (has(failure, NotSslRecordException.class)) {
-            return "the port does not speak TLS; use http://, or set tls.mode on the node";
+            return "the port does not speak TLS. Use http://, or set tls.mode on the node";
         }
         String reason = HandshakeFailures.reason(failure);
         if (has(failure, CertificateExpiredException.class)) {
-            return "the node's certificate has expired; renew it, or check this machine's clock (" + reason + ")";
+            return "the node's certificate has expired. Renew it, or check this machine's clock. Cause: " + reason;
         }
         if (has(failure, CertificateNotYetValidException.class)) {
-            return "the node's certificate is not valid yet; check this machine's clock (" + reason + ")";
+            return "the node's certificate is not valid yet. Check this machine's clock. Cause: " + reason;
         }
         if (WRONG_NAME.matcher(reason).find()) {
             return "the node's certificate is not valid for " + endpoint.host()
-                    + "; use a host name listed in the certificate, or reissue the certificate for this host ("
-                    + reason + ")";
+                    + ". Use a host name listed in the certificate, or reissue the certificate for this host. Cause: "
+                    + reason;
         }
         if (refusedOurCertificate(failure)) {
-            return "the node rejected the client certificate; check that the certificate has not expired, allows"
+            return "the node rejected the client certificate. Check that the certificate has not expired, allows"
                     + " clientAuth, and was issued by a CA that the node trusts";
         }
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
-            return "the node's certificate is not issued by a CA that this client trusts (" + reason
-                    + "); specify the cluster's CA with --cacert or KvClientOptions.authorities";
+            return "the node's certificate was not issued by a CA that this client trusts. Specify the cluster's CA"
+                    + " with --cacert or KvClientOptions.authorities. Cause: " + reason;
         }
         if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
-            return "the node's certificate is not valid for server authentication (" + reason + "); replace it on"
-                    + " the node";
+            return "the node's certificate cannot be used for a TLS server and must be replaced. Cause: " + reason;
         }
-        return "the TLS handshake failed (" + reason + "); check that the port speaks TLS 1.2 or 1.3, or use http://";
+        return "the TLS handshake failed. Check that the port speaks TLS 1.2 or 1.3, or use http://. Cause: " + reason;
     }
 
     /** The JDK silently keeps back a certificate whose authority the node did not ask for. The node then says that nobody called. */

@@ -51,7 +51,7 @@ public final class FailureLog {
 
     public void queueFull(Endpoint endpoint) {
         foundQueueFull = true;
-        add(endpoint, "the client's queue is full (waitQueue is " + options.waitQueue() + ")");
+        add(endpoint, "the client's request queue is full (waitQueue is " + options.waitQueue() + ")");
     }
 
     public boolean foundQueueFull() {
@@ -64,7 +64,7 @@ public final class FailureLog {
      * @param sentence begins the message if no node has said anything
      */
     public KvClientException summary(boolean inDoubt, String sentence, String requestId) {
-        String all = String.join("; ", troubles.values());
+        String all = String.join(". ", troubles.values());
         if (!inDoubt) {
             return refusal != null
                     ? refusal

@@ -71,7 +71,7 @@ public final class Exceptions {
 
     /** The refusal of a retry as the failure of its call, which an earlier attempt has left in doubt. */
     public static UnknownOutcomeException afterSentWrite(KvClientException refusal) {
-        return unknownOutcome(Failure.ofSentWrite("the retry was rejected. " + refusal.detail())
+        return unknownOutcome(Failure.ofSentWrite("A retry was rejected: " + refusal.detail())
                 .from(refusal.requestId().orElse(null))
                 .because(refusal));
     }

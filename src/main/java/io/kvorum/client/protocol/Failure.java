@@ -19,7 +19,7 @@ public record Failure(String code, int status, String detail, String requestId, 
     }
 
     public static Failure ofSentWrite(String why) {
-        return of(FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied: " + why);
+        return of(FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied. " + why);
     }
 
     public Failure from(String request) {

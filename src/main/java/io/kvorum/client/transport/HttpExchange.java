@@ -268,7 +268,7 @@ public final class HttpExchange<T> {
             after(timeoutMillis, this::deadlinePassed);
             return;
         }
-        KvClientException failure = summary("No endpoint could accept the request: ");
+        KvClientException failure = summary("No endpoint could accept the request. ");
         if (log().foundQueueFull()) {
             finish();
             timers.after(
@@ -408,7 +408,7 @@ public final class HttpExchange<T> {
                 latest == null
                         ? "The request was not sent: it timed out waiting behind an earlier write to the same key,"
                                 + " which may still be applied"
-                        : "No endpoint responded in time: "));
+                        : "No endpoint responded in time. "));
     }
 
     private FailureLog log() {

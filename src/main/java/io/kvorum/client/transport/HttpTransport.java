@@ -466,7 +466,7 @@ public final class HttpTransport {
                         failure instanceof TimeoutException || Handshakes.refusedOurCertificate(failure)
                                 ? failure
                                 : new IOException("the node closed the connection after the"
-                                        + " handshake; check that the client certificate"
+                                        + " TLS handshake. Check that the client certificate"
                                         + " has not expired and allows clientAuth")));
     }
 

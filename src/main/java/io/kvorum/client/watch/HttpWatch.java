@@ -234,7 +234,7 @@ public final class HttpWatch implements WatchTransport.Connection {
             finish(failure);
             return;
         } catch (RuntimeException malformed) {
-            finish(passing("received an event that is not a Kvorum event", malformed));
+            finish(passing("received a malformed watch event", malformed));
             return;
         }
         handOver();
@@ -249,8 +249,8 @@ public final class HttpWatch implements WatchTransport.Connection {
         transport.endpoints().failed(endpoint, begunNanos);
         String trouble = request == null
                 ? "no connection" + limit
-                : "no event" + limit + " (expected every 5 seconds). Either the node is not responding, or a proxy is"
-                        + " buffering the stream. In nginx, set \"proxy_buffering off\"";
+                : "no event" + limit + ", although nodes send a heartbeat every 5 seconds. Either the node is not"
+                        + " responding, or a proxy is buffering the stream. In nginx, set \"proxy_buffering off\"";
         finish(passing(trouble, null));
     }
 

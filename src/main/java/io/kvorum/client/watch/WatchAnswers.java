@@ -44,7 +44,7 @@ public final class WatchAnswers {
             case "error" ->
                 throw Answers.isOwn(data)
                         ? lasting(Answers.failure(data, FailureCode.INTERNAL.status(), false, null))
-                        : passing("Received an error event that is not a Kvorum event", null);
+                        : passing("The watch received a malformed error event", null);
             default -> null;
         };
     }

@@ -185,7 +185,10 @@ final class Caller {
     static CompletionStage<Void> logFailedRelease(String name, CompletionStage<Void> release) {
         return release.exceptionally(failure -> {
             String why = (failure instanceof CompletionException ? failure.getCause() : failure).getMessage();
-            LOG.warn("The lock {} may remain held until its lease expires: {}", Json.encode(name), why);
+            LOG.warn(
+                    "Failed to release the lock {}, so it may remain held until its lease expires. {}",
+                    Json.encode(name),
+                    why);
             return null;
         });
     }

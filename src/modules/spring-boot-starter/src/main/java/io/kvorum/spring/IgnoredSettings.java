@@ -62,9 +62,9 @@ final class IgnoredSettings implements SmartInitializingSingleton {
         if (!ignored.isEmpty()) {
             LOG.warn(
                     "The starter ignores {}, because the application declares its own Kvorum bean."
-                            + " Unless that bean applies these settings itself, replace it with a"
+                            + " Unless that bean applies this configuration itself, replace it with a"
                             + " KvorumBuilderCustomizer",
-                    ignored);
+                    String.join(", ", ignored));
         }
     }
 

@@ -49,10 +49,10 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client ignores the KvorumNode beans {} and uses the default value of {}. To connect to an"
-                            + " embedded node, declare it in a @TestConfiguration, "
+                    "The client does not use the KvorumNode bean {}, and connects to the default {} instead."
+                            + " To connect to an embedded node, declare it in a @TestConfiguration, "
                             + "or declare a KvorumConnectionDetails bean with its URL",
-                    nodes,
+                    String.join(" or ", nodes),
                     ENDPOINTS);
         }
         return chosen.stream()

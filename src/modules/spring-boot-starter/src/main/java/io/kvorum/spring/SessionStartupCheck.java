@@ -91,8 +91,8 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
 
     private String remedy() {
         if (!otherStores().isEmpty()) {
-            return "The beans " + otherStores()
-                    + " provide another session store. Remove those beans, or whatever declares them, such as"
+            return "The application has another session store (" + String.join(", ", otherStores())
+                    + "). Remove that store's bean, or the annotation that declares it, such as"
                     + " @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())

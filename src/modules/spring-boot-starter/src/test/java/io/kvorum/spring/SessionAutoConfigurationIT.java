@@ -166,7 +166,7 @@ class SessionAutoConfigurationIT {
                         "ERROR",
                         "spring-session-core",
                         "ERROR",
-                        "[own]",
+                        "(own)",
                         "ERROR",
                         "Set spring.application.name",
                         "ERROR",

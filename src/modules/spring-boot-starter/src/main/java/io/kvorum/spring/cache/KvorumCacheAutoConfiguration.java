@@ -111,8 +111,9 @@ public final class KvorumCacheAutoConfiguration {
                 Assert.state(
                         context.getBeanProvider(CacheManager.class).stream()
                                 .anyMatch(manager -> AopUtils.getTargetClass(manager) == KvorumCacheManager.class),
-                        but + "the application declares its own cache manager " + beansOf(CacheManager.class, context)
-                                + ". Remove that bean or the property");
+                        but + "the application declares its own cache manager ("
+                            + String.join(", ", beansOf(CacheManager.class, context))
+                            + "). Remove that bean or the property");
             };
         }
     }

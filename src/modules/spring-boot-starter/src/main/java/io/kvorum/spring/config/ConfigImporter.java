@@ -68,16 +68,16 @@ final class ConfigImporter implements ApplicationListener<SpringApplicationEvent
             if (!ImportedProperties.areEmpty(read)) {
                 return read;
             }
-            problem = "no keys were found under " + names;
+            problem = "No keys were found under " + String.join(" or ", names);
         } catch (KvorumException e) {
             problem = e.getMessage() + ". Check kvorum.endpoints, and make sure that the account has permission"
-                    + " to read " + names;
+                    + " to read " + String.join(" and ", names);
         }
         if (!location.isOptional()) {
-            throw new IllegalStateException(location + " cannot be imported: " + problem
+            throw new IllegalStateException(location + " cannot be imported. " + problem
                     + ". To start without this import, change it to \"optional:" + location + "\"");
         }
-        log.warn("Starting without " + location + ": " + problem);
+        log.warn("Starting without " + location + ". " + problem);
         return List.of();
     }
 }

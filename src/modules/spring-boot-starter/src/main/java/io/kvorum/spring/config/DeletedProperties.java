@@ -28,8 +28,8 @@ final class DeletedProperties {
                 }
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "The bean {} may keep the old values of the deleted properties {} until the application"
-                                + " restarts",
+                        "The bean {} may keep the old values of deleted properties until the application restarts."
+                                + " Deleted properties: {}",
                         bean.getName(),
                         ImportedProperties.printable(deleted),
                         e);

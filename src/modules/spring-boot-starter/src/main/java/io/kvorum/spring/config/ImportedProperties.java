@@ -135,7 +135,7 @@ final class ImportedProperties extends MapPropertySource {
         try {
             return entry.text();
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw unusable(entry, "it must have exactly one value, and that value must be UTF-8 text");
+            throw unusable(entry, "it has conflicting values (siblings), or its value is not UTF-8 text");
         }
     }
 

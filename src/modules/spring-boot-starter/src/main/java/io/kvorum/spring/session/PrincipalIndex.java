@@ -79,8 +79,9 @@ final class PrincipalIndex {
                     .map(SessionKeys::hash);
         } catch (ExpressionException | ClassCastException e) {
             LOG.warn(
-                    "A session was not indexed, because no principal name could be read from its attributes {}: {}",
-                    PRINCIPAL_ATTRIBUTES,
+                    "A session cannot be looked up by user, because no principal name could be read from its"
+                            + " attribute {}. Cause: {}",
+                    String.join(" or ", PRINCIPAL_ATTRIBUTES),
                     e.toString());
             return Optional.empty();
         }

@@ -74,7 +74,7 @@ public final class SessionEvents implements AutoCloseable {
         } else if (failure instanceof KvorumException) {
             LOG.error(
                     "Session expiry events and session events from other servers are not being published, because the"
-                            + " cluster rejected the watch. Fix the cause, or set"
+                            + " cluster rejected the watch on the session keys. Fix the cause, or set"
                             + " kvorum.session.events.enabled=false. Cause: {}",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);

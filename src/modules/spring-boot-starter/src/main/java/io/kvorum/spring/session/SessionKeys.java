@@ -108,7 +108,10 @@ final class SessionKeys {
                     decoder.decode(cipher.decrypt(entry.key(), entry.value().bytes())));
         } catch (IOException e) {
             // A failure would lock the browser out for as long as it has the cookie.
-            LOG.warn("The session in {} cannot be read and is treated as expired: {}", entry.key(), e.toString());
+            LOG.warn(
+                    "The session stored under the key {} cannot be read and is treated as expired. Cause: {}",
+                    entry.key(),
+                    e.toString());
             return Optional.empty();
         }
     }

@@ -89,10 +89,10 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
             }
             if (!held.isEmpty()) {
                 LOG.warn(
-                        "The jobs {} are still running, so they stay locked until"
-                                + " lockAtMostFor has elapsed. To let jobs finish before shutdown, increase"
+                        "Shutting down with jobs still running ({}). Each job stays locked until its"
+                                + " lockAtMostFor has elapsed. To let jobs finish first, increase"
                                 + " spring.lifecycle.timeout-per-shutdown-phase",
-                        held.values());
+                        String.join(", ", held.values()));
             }
         }
     }

@@ -357,7 +357,7 @@ class KvorumCacheIT {
         base.run(context -> assertThat(context).getFailure().hasMessageContaining("@EnableCaching"));
         application
                 .withBean("own", CacheManager.class, ConcurrentMapCacheManager::new)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("[own]"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("(own)"));
     }
 
     @Test

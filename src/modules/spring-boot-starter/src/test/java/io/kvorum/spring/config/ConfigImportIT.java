@@ -159,7 +159,7 @@ class ConfigImportIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            kvorum:absent/          | a=b                        | no keys were found under [absent/]
+            kvorum:absent/          | a=b                        | No keys were found under absent/.
             kvorum:                 | a=b                        | must name one key prefix
             kvorum:twice/           | a=b                        | another key maps to the same property
             kvorum:bytes/           | a=b                        | The key bytes/a cannot be imported
