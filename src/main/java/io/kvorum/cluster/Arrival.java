@@ -236,7 +236,7 @@ public record Arrival(
 
     private static String details(List<Sighting> others) {
         return others.isEmpty()
-                ? "no node other than this one was found"
+                ? "No other node was found"
                 : others.stream().map(Sighting::detail).collect(Collectors.joining("; "));
     }
 
