@@ -203,7 +203,7 @@ public final class TransferCodec {
         try {
             return Utf8.requireEncodable(cursor);
         } catch (IllegalArgumentException e) {
-            throw MalformedRecordException.content("The transfer cursor is " + e.getMessage());
+            throw MalformedRecordException.content("The transfer cursor is not valid Unicode");
         }
     }
 }

@@ -96,7 +96,7 @@ public final class ReadTally {
 
     /** The join of all answers; empty when nobody who answered knows the key. Legal once one replica answered. */
     public Versioned merged() {
-        Invariant.check(answers > 0, "an answer of at least one replica", () -> "none for " + key);
+        Invariant.check(answers > 0, "a response from at least one replica", () -> "none for " + key);
         if (merged == null) {
             merge();
         }

@@ -249,7 +249,7 @@ public final class RequestFields {
             Set.of(GET, PUT),
             Set.of(QUERY, HTTP_ONLY),
             Level.RELEASED,
-            "uses the bare value as the body, without JSON");
+            "the body is the raw value, with no JSON envelope");
 
     public static final RequestField<String> PREFIX = new RequestField<>(
             "prefix", KEY_PART, Set.of(LIST, Operation.WATCH), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "the key prefix");
@@ -336,7 +336,7 @@ public final class RequestFields {
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "sends all existing keys first");
+            "sends the current values before any changes");
 
     public static final RequestField<String> SINCE = new RequestField<>(
             "since",

@@ -253,7 +253,7 @@ public final class RequestRules {
         try {
             bytes = Utf8.requireEncodable(text).getBytes(StandardCharsets.UTF_8).length;
         } catch (IllegalArgumentException e) {
-            throw invalid("\"" + name + "\" is " + e.getMessage() + " and not valid Unicode");
+            throw invalid("\"" + name + "\" contains an unpaired surrogate and is not valid Unicode");
         }
         if (bytes > LONGEST_KEY) {
             throw invalid("\"" + name + "\" is " + bytes + " bytes of UTF-8, but the maximum key length is "

@@ -187,7 +187,7 @@ class SecuredCommandsTest extends CliTest {
     void a_part_of_the_keys_does_not_pass_for_all() {
         Path backup = directory.resolve("backup");
         as("root", "put", "bank/b", "1").succeeded();
-        assertThat(as("shop", "backup", backup.toString()).err()).contains("may read only some");
+        assertThat(as("shop", "backup", backup.toString()).err()).contains("can read only some");
         assertThat(backup).doesNotExist();
         assertThat(as("shop", "backup", "--prefix", "shop/").exit()).isZero();
         as("root", "backup", backup.toString()).succeeded();

@@ -206,8 +206,8 @@ public final class BackupCommand extends ClientCommand {
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
                     "A backup must read all keys" + Writing.under(prefix)
-                            + ", but this account may read only some. Use an account created with --read '" + prefix
-                            + "', or choose a --prefix that this account may read");
+                            + ", but this account can read only some of them. Use an account created with --read '" + prefix
+                            + "', or choose a narrower --prefix");
         });
         if (partial) {
             cluster.acceptTooFewReplicas();

@@ -78,7 +78,7 @@ final class ExplainText {
                         node + " has vector clock " + record.getJsonObject("clock").encode()
                                 + (promise == null ? "" : " and Paxos promise " + promise));
             } else if (replica.getString("detail") != null) {
-                lines.add(node + " did not report what it holds: " + replica.getString("detail"));
+                lines.add("No result from " + node + ". " + replica.getString("detail"));
             }
         }
         for (JsonObject hint : objects(answer, "hints")) {

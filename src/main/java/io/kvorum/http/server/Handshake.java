@@ -150,8 +150,8 @@ final class Handshake extends ChannelDuplexHandler {
             return REFUSED_CERTIFICATE + reason;
         }
         if (HandshakeFailures.isUnencryptedAlert(failure)) {
-            return "the client aborted the handshake, as OpenSSL does when it rejects this node's certificate "
-                    + credentials.get().describeOwn() + ": " + reason;
+            return "the client aborted the handshake, probably because it does not trust this node's certificate "
+                    + credentials.get().describeOwn() + ". TLS error: " + reason;
         }
         return HandshakeFailures.isCertificateAlert(failure)
                 ? "the client rejected this node's certificate "

@@ -26,7 +26,7 @@ public record Damage(String file, long offset, String reason, String proof) {
         return new StorageException(
                 Kind.CORRUPT,
                 file + " is corrupt at byte " + offset + ": " + reason
-                        + ". This is not just an interrupted write, because " + proof + ". " + WAYS_OUT);
+                        + ". An interrupted write cannot explain this, because " + proof + ". " + WAYS_OUT);
     }
 
     /** What an operator is told of a damaged table, with the ways out. */
@@ -35,7 +35,7 @@ public record Damage(String file, long offset, String reason, String proof) {
     }
 
     public static final String WAYS_OUT =
-            "If the other replicas are healthy, move the data directory away and let the node rebuild from them."
+            "If the other replicas are healthy, move the data directory aside and let the node rebuild from them."
                     + " Otherwise, restore the data directory from a backup, or start once with --salvage,"
                     + " which sets the corrupt file aside and keeps every readable record";
 

@@ -22,7 +22,7 @@ interface Reading {
             throw new StorageException(
                     Kind.IO,
                     "A disk error occurred while reading " + file + " (" + e.getMessage()
-                            + "). If the other replicas are healthy, move the data directory away and let the node"
+                            + "). If the other replicas are healthy, move the data directory aside and let the node"
                             + " rebuild from them. Otherwise, copy the directory to a healthy disk with a tool that"
                             + " skips unreadable sectors, such as ddrescue, and start once on the copy with --salvage",
                     e);

@@ -287,7 +287,7 @@ class DiskTroubleTest {
                 assertThat(refusal.kind()).isEqualTo(StorageException.Kind.IO);
                 assertThat(refusal)
                         .hasMessageContaining("while reading " + file + " (Input/output error)")
-                        .hasMessageContaining("move the data directory away")
+                        .hasMessageContaining("move the data directory aside")
                         .hasMessageContaining("ddrescue")
                         .hasMessageContaining("--salvage");
             }

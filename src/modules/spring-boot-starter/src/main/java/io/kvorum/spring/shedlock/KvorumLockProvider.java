@@ -56,7 +56,7 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
             return kv.tryLock(job.getName(), options.lease(lease(job)).atLeast(job.getLockAtLeastFor()))
                     .map(lock -> hold(job, lock));
         } catch (KvorumException e) {
-            throw new LockException("The lock " + job.getName() + " cannot be acquired: " + e.getMessage(), e);
+            throw new LockException("Could not acquire the lock " + job.getName() + ". " + e.getMessage(), e);
         }
     }
 

@@ -72,6 +72,6 @@ class KvorumLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest
         });
         assertThatThrownBy(() -> new KvorumLockProvider(down).lock(lockConfig("report")))
                 .isInstanceOf(LockException.class)
-                .hasMessage("The lock report cannot be acquired: No node answered");
+                .hasMessage("Could not acquire the lock report. No node answered");
     }
 }
