@@ -201,7 +201,7 @@ public final class HttpExchange<T> {
         boolean isBetter = endpoints.isBetter(target, attempt.endpoint);
         if (attempt.abandon == null) {
             if (isBetter && (routing.untried() > 0 || deservesRound())) {
-                attempt.skip("the node is unhealthy");
+                attempt.skip("the node is sick");
             } else if (age >= attempt.share && routing.untried() > 0) {
                 attempt.failed(new IOException("no connection within " + attempt.share + " ms"));
             }

@@ -145,7 +145,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, NodeHealth health) {
         for (Sickness sickness : Sickness.values()) {
             Gauge.builder("kvorum.sick", () -> health.diagnosis().confirmed() == sickness ? 1 : 0)
-                    .description("1 while the node is unhealthy; the label gives the reason")
+                    .description("1 while the node is sick; the label gives the reason")
                     .tag("reason", sickness.wireName())
                     .register(registry);
         }
