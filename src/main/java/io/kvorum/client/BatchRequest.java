@@ -171,10 +171,9 @@ public final class BatchRequest {
         } catch (RuntimeException e) {
             return BatchOutcome.failed(
                     key(),
-                    failure(new UnknownOutcomeException(Failure.of(
-                                    FailureCode.OUTCOME_UNKNOWN,
-                                    "The server's reply is not a Kvorum response")
-                            .because(e))));
+                    failure(new UnknownOutcomeException(
+                            Failure.of(FailureCode.OUTCOME_UNKNOWN, "The server's reply is not a Kvorum response")
+                                    .because(e))));
         }
     }
 }

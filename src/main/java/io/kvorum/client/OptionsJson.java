@@ -149,9 +149,8 @@ final class OptionsJson {
         }
         long number = said.number(name);
         if (number < 1 || number > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException(
-                    "The client option \"" + name + "\" must be between 1 and " + Integer.MAX_VALUE
-                            + ", got " + number);
+            throw new IllegalArgumentException("The client option \"" + name + "\" must be between 1 and "
+                    + Integer.MAX_VALUE + ", got " + number);
         }
         return (int) number;
     }

@@ -63,7 +63,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                                 + " cannot join with existing data while the cluster keeps only one copy of each key. Start"
                                 + " the node with an empty --data-dir, and copy its keys with \"kvorum export\" and"
                                 + " \"kvorum import\"")
-                : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready for a layout change yet; try again later");
+                : new KvorumException(
+                        FailureCode.NOT_READY, "The cluster is not ready for a layout change yet; try again later");
     }
 
     /**

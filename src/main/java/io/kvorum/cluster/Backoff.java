@@ -17,9 +17,8 @@ public final class Backoff {
      */
     public Backoff(long firstMillis, long maxMillis, Entropy entropy) {
         if (firstMillis < 1 || maxMillis < firstMillis) {
-            throw new IllegalArgumentException(
-                    "The first backoff delay must be between 1 ms and the maximum delay (" + maxMillis + " ms), got "
-                            + firstMillis + " ms");
+            throw new IllegalArgumentException("The first backoff delay must be between 1 ms and the maximum delay ("
+                    + maxMillis + " ms), got " + firstMillis + " ms");
         }
         this.firstMillis = firstMillis;
         this.maxMillis = maxMillis;

@@ -81,9 +81,8 @@ public record MemberEntry(
         }
         attributes.forEach((name, text) -> {
             if (!NAME.matcher(name).matches() || !TEXT.matcher(text).matches()) {
-                throw new IllegalArgumentException(
-                        "the member attribute \"" + name + "\" has an invalid "
-                                + (NAME.matcher(name).matches() ? "value, \"" + text + "\"" : "name"));
+                throw new IllegalArgumentException("the member attribute \"" + name + "\" has an invalid "
+                        + (NAME.matcher(name).matches() ? "value, \"" + text + "\"" : "name"));
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {

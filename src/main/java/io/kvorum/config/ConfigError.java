@@ -42,9 +42,7 @@ public record ConfigError(String path, String source, String found, String expec
             case DUPLICATE_KEY -> path + " is set more than once";
             case TOO_MANY -> found + hint;
             default ->
-                path.isEmpty()
-                        ? found + "; expected " + expected
-                        : path + " must be " + wanted + ", got " + got + hint;
+                path.isEmpty() ? found + "; expected " + expected : path + " must be " + wanted + ", got " + got + hint;
         };
     }
 }

@@ -139,7 +139,8 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever) or at least " + min + "; the minimum is 16 x " + QuorumConfig.MAX_TIMEOUT
+            String expected = "0 (keep forever) or at least " + min + "; the minimum is 16 x "
+                    + QuorumConfig.MAX_TIMEOUT
                     + " + 4 x " + ClockConfig.MAX_SKEW + ", because older writes may be in flight for that long. "
                     + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
@@ -195,7 +196,8 @@ final class ConfigRules {
             String path = HttpConfig.ADVERTISED.path();
             String expected = "the host:port at which other members can reach this node; it is required because the"
                     + " node listens on " + host + by(settings, HttpConfig.HOST);
-            errors.add(new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), ConfigError.MISSING, expected));
+            errors.add(
+                    new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), ConfigError.MISSING, expected));
         }
     }
 }

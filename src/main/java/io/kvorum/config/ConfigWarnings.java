@@ -37,9 +37,8 @@ final class ConfigWarnings {
                     + " the setting once the metric kvorum_access_anonymous_total stops growing.");
         }
         if (!config.tls().isOn() && config.tls().certificateFile() != null) {
-            warnings.add(
-                    "tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set tls.mode to"
-                            + " \"optional\" or \"required\".");
+            warnings.add("tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set tls.mode to"
+                    + " \"optional\" or \"required\".");
         }
     }
 

@@ -21,7 +21,8 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final long MOST_BYTES = 1L << 50;
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
-    private static final String LIMITS = "a size such as 1048576 or \"512MiB\", or a percentage between \"0%\" and \"100%\"";
+    private static final String LIMITS =
+            "a size such as 1048576 or \"512MiB\", or a percentage between \"0%\" and \"100%\"";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {

@@ -38,8 +38,8 @@ public final class BodyMemory {
             taken.addAndGet(-bytes);
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The node has too little memory left for request and response bodies (" + before
-                            + " of " + most + " bytes in use). Retry later, or increase the node's heap size",
+                    "The node has too little memory left for request and response bodies (" + before + " of " + most
+                            + " bytes in use). Retry later, or increase the node's heap size",
                     Map.of("limit", most));
         }
     }

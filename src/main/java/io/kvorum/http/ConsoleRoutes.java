@@ -76,8 +76,8 @@ final class ConsoleRoutes {
             return Future.succeededFuture(new Answer(302, null, List.of()));
         }
         ConsoleFile file = files.find(exchange.rawPath().substring(FOLDER.length()))
-                .orElseThrow(() -> new KvorumException(
-                        FailureCode.NO_SUCH_ROUTE, "No such file. The console is at " + FOLDER));
+                .orElseThrow(() ->
+                        new KvorumException(FailureCode.NO_SUCH_ROUTE, "No such file. The console is at " + FOLDER));
         HEADERS.forEach(exchange::putHeader);
         return Future.succeededFuture(Answer.of(200, file.contentType(), file.content()));
     }

@@ -19,7 +19,9 @@ final class StartingAccess {
             throw new IllegalArgumentException(
                     "Refusing to start because access.refuseOpen is true and the node would allow anonymous access on "
                             + config.http().host() + ". "
-                            + (config.access().required() ? AccessConfig.HOW_TO_CLOSE : "Remove access.required=false."));
+                            + (config.access().required()
+                                    ? AccessConfig.HOW_TO_CLOSE
+                                    : "Remove access.required=false."));
         }
     }
 

@@ -114,8 +114,8 @@ final class PeerHttp {
                         timeoutMillis))
                 .compose(reply -> {
                     if (isTurnedAway(reply)) {
-                        return Future.failedFuture(new ConnectException(
-                                "it denied access to this node. " + problem(reply).getMessage()));
+                        return Future.failedFuture(new ConnectException("it denied access to this node. "
+                                + problem(reply).getMessage()));
                     }
                     // What a node of another cluster says of itself is no news of this one.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {

@@ -278,7 +278,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             return Future.succeededFuture();
         }
         return learnFrom(address)
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The requesting node at " + address, failure)))
+                .recover(failure ->
+                        Future.failedFuture(PeerHttp.explained("The requesting node at " + address, failure)))
                 .mapEmpty();
     }
 

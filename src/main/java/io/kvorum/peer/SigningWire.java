@@ -61,7 +61,8 @@ public final class SigningWire implements Wire {
         }
         String said = reply.status() / 100 == 2
                 ? ""
-                : " The discarded reply said: " + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
+                : " The discarded reply said: "
+                        + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
         return Future.failedFuture(new IOException(
                 "a reply was discarded because it is not signed with this node's cluster secret. The secret in"
                         + " access.clusterSecretFile must be the same on both nodes."

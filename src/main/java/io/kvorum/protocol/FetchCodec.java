@@ -42,8 +42,8 @@ public final class FetchCodec {
      * instance and no other.
      */
     @SuppressWarnings("StaticAssignmentOfThrowable") // it has neither a stack trace nor anything that changes
-    public static final KvorumException PUT_OFF =
-            new KvorumException(FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
+    public static final KvorumException PUT_OFF = new KvorumException(
+            FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
 
     private static final byte[] PUT_OFF_LINE = ResultLines.encode(PUT_OFF);
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);

@@ -115,7 +115,8 @@ public final class PurgeCodec {
             boolean yes = ResultLines.is(line, TRUE);
             if (!yes && !ResultLines.is(line, FALSE)) {
                 throw new KvorumException(
-                        FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed purge response: expected true or false");
+                        FailureCode.OUTCOME_UNKNOWN,
+                        "The peer sent a malformed purge response: expected true or false");
             }
             answers.add(yes);
         }

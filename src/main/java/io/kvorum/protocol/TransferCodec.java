@@ -195,7 +195,8 @@ public final class TransferCodec {
         if (next == null && end && total != null && total >= 0 && state != null) {
             return new TransferPage(records, null, total, state);
         }
-        throw MalformedRecordException.content("The last line of the transfer page has no valid \"next\" or \"end\" field");
+        throw MalformedRecordException.content(
+                "The last line of the transfer page has no valid \"next\" or \"end\" field");
     }
 
     /** The cursor goes back as it came; an escape can spell what UTF-8 cannot carry. */

@@ -40,8 +40,7 @@ public final class QuorumLevel {
             default -> {
                 if (!NUMBER.matcher(text).matches()) {
                     throw new IllegalArgumentException(
-                            "Expected \"one\", \"quorum\", \"all\" or a number of replicas, got \"" + text
-                                    + "\"");
+                            "Expected \"one\", \"quorum\", \"all\" or a number of replicas, got \"" + text + "\"");
                 }
                 yield of(Integer.parseInt(text));
             }

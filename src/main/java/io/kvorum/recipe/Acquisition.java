@@ -117,7 +117,7 @@ final class Acquisition {
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
                         "The lock was not acquired, because its lease expired before the node responded. Increase the"
-                            + " lease or margin in LockOptions"));
+                                + " lease or margin in LockOptions"));
             }
             lease.keep();
             return Future.succeededFuture(lease);

@@ -65,8 +65,8 @@ final class LockKey {
 
     private String describeHolder(GetResult read) {
         JsonObject document = document(read);
-        String holder =
-                document.getString("holder", "another user of the key \"" + key + "\", which has a value that is not a lock");
+        String holder = document.getString(
+                "holder", "another user of the key \"" + key + "\", which has a value that is not a lock");
         return document.containsKey("released") && read.expires() != null
                 ? holder + ", which has finished but set a minimum hold time that lasts until "
                         + read.expires().truncatedTo(ChronoUnit.SECONDS)

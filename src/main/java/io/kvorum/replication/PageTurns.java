@@ -34,8 +34,7 @@ final class PageTurns {
                 : ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
                     pages.forget(turn);
                     answer.fail(new KvorumException(
-                            FailureCode.OVERLOADED,
-                            "Timed out waiting for memory that other list requests are using"));
+                            FailureCode.OVERLOADED, "Timed out waiting for memory that other list requests are using"));
                 });
         turn.come().onSuccess(taken -> {
             alarm.cancel();

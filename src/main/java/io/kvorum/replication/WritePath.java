@@ -300,8 +300,8 @@ final class WritePath {
         if (reachable < required) {
             throw new KvorumException(
                     FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                    "The write needs " + required + " replicas, but only " + reachable + " can be reached. Not responding: "
-                            + String.join(", ", down),
+                    "The write needs " + required + " replicas, but only " + reachable
+                            + " can be reached. Not responding: " + String.join(", ", down),
                     Map.of("required", required, "reachable", reachable, "down", down));
         }
         if (quorum.isJoint()) {

@@ -41,8 +41,8 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("\"done\" must be earlier than the write's creation time (" + id.birth().millis()
-                    + ", the first part of \"id\"), got " + done);
+            throw invalid("\"done\" must be earlier than the write's creation time ("
+                    + id.birth().millis() + ", the first part of \"id\"), got " + done);
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
             throw invalid("The time range in \"window\" must not begin before the write's creation time ("

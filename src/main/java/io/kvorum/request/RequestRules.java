@@ -109,8 +109,8 @@ public final class RequestRules {
         boolean isPlain = fields.has("value");
         String type = fields.text("contentType");
         if (isPlain == fields.has("valueBase64")) {
-            throw invalid("Exactly one of \"value\" and \"valueBase64\" is required, got "
-                    + (isPlain ? "both" : "neither"));
+            throw invalid(
+                    "Exactly one of \"value\" and \"valueBase64\" is required, got " + (isPlain ? "both" : "neither"));
         }
         if (type != null && !isContentType(type)) {
             throw invalid("\"contentType\" must look like type/subtype, got \"" + type + "\"");

@@ -138,8 +138,7 @@ public final class KeyRanges {
                 || borders[borders.length - 1] > KeyHash.POSITIONS
                 || IntStream.range(1, borders.length).anyMatch(i -> borders[i] <= borders[i - 1])
                 || !ranges.toString().equals(text)) {
-            throw new IllegalArgumentException(
-                    "expected key ranges in ascending order, such as 0-17,905-1200");
+            throw new IllegalArgumentException("expected key ranges in ascending order, such as 0-17,905-1200");
         }
         return ranges;
     }

@@ -223,7 +223,8 @@ final class RocksTable implements Table {
         return writable && db != null
                 ? new DiskFullException(
                         "RocksDB has exceeded the file system's disk quota. Increase the quota, then restart the"
-                                + " node", e)
+                                + " node",
+                        e)
                 : noRoom(e);
     }
 

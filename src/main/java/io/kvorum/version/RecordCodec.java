@@ -129,8 +129,7 @@ public final class RecordCodec {
                         yield json.getBinaryValue(Base64Variants.MIME_NO_LINEFEEDS);
                     }
                     default ->
-                        throw new IllegalArgumentException(
-                                "expected value, base64 or tombstone, got \"" + kind + "\"");
+                        throw new IllegalArgumentException("expected value, base64 or tombstone, got \"" + kind + "\"");
                 };
         String type = null;
         if (json.nextToken() == JsonToken.FIELD_NAME

@@ -97,7 +97,9 @@ class TopologyJsonTest {
         assertThatThrownBy(() -> Topology.fromJson(Checksum.seal(bytes, bytes.length)))
                 .isInstanceOfSatisfying(MalformedRecordException.class, e -> {
                     assertThat(e.checksumFailed()).isFalse();
-                    assertThat(e.getMessage()).startsWith("Invalid member list: ").doesNotContain("\n");
+                    assertThat(e.getMessage())
+                            .startsWith("Invalid member list: ")
+                            .doesNotContain("\n");
                 });
     }
 

@@ -40,8 +40,9 @@ class ConfigErrorsTest {
     void oversized_file() throws IOException {
         Path file = Files.write(dir.resolve("big.json"), new byte[1024 * 1024 + 1]);
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.of(file), Map.of(), Map.of())));
-        assertThat(error).isEqualTo(new ConfigError(
-                "", file.toString(), "the file size is 1048577 bytes", "at most 1048576 bytes"));
+        assertThat(error)
+                .isEqualTo(new ConfigError(
+                        "", file.toString(), "the file size is 1048577 bytes", "at most 1048576 bytes"));
     }
 
     @ParameterizedTest
@@ -71,7 +72,8 @@ class ConfigErrorsTest {
 
     @Test
     void empty_file() {
-        assertThat(inFile("  \n")).containsExactly(new ConfigError("", "test.json", "the file is empty", "a JSON object"));
+        assertThat(inFile("  \n"))
+                .containsExactly(new ConfigError("", "test.json", "the file is empty", "a JSON object"));
     }
 
     @Test
@@ -101,7 +103,8 @@ class ConfigErrorsTest {
 
     @Test
     void json_that_is_no_object() {
-        assertThat(inFile("[1]")).containsExactly(new ConfigError("", "test.json:1:1", "the top-level value is [1]", "a JSON object"));
+        assertThat(inFile("[1]"))
+                .containsExactly(new ConfigError("", "test.json:1:1", "the top-level value is [1]", "a JSON object"));
     }
 
     @Test
@@ -279,9 +282,15 @@ class ConfigErrorsTest {
         assertThat(errors)
                 .containsExactly(
                         new ConfigError(
-                                "http.port", "environment variable KVORUM_HTTP_PORT", "\" \"", "an integer between -1 and 65535"),
+                                "http.port",
+                                "environment variable KVORUM_HTTP_PORT",
+                                "\" \"",
+                                "an integer between -1 and 65535"),
                         new ConfigError(
-                                "quorum.w", "environment variable KVORUM_QUORUM_W", "\"two\"", "an integer between 1 and 64"));
+                                "quorum.w",
+                                "environment variable KVORUM_QUORUM_W",
+                                "\"two\"",
+                                "an integer between 1 and 64"));
     }
 
     @Test

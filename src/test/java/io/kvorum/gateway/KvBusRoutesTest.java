@@ -196,8 +196,7 @@ class KvBusRoutesTest {
     @Test
     void bad_messages_get_an_error_reply_and_never_an_exception() {
         coordinator = message -> Future.failedFuture(new AssertionError("must not be asked"));
-        assertError(
-                ask("get", "hello"), "invalid_request", "must be a JsonObject like {\"key\": \"…\"}, got a String");
+        assertError(ask("get", "hello"), "invalid_request", "must be a JsonObject like {\"key\": \"…\"}, got a String");
         assertError(ask("get", null), "invalid_request", "got nothing");
         assertError(ask("get", new JsonArray().add("key")), "invalid_request", "got a JsonArray");
         assertError(ask("get", new JsonObject()), "invalid_request", "\"key\" is missing");

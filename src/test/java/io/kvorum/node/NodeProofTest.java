@@ -206,8 +206,8 @@ class NodeProofTest {
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
             account("node1", null, true);
-            eventually(
-                    () -> log.all().toString().contains("Member node1 has the same name as a client account's certificate"));
+            eventually(() ->
+                    log.all().toString().contains("Member node1 has the same name as a client account's certificate"));
         }
 
         awaitWriteToBoth();

@@ -156,9 +156,8 @@ public final class TokenCommand {
                 return account.revoked() ? account : account.revokedBy(AccountsOption.user(console));
             });
             console.println("revoked " + name);
-            console.tell(
-                    "Copy " + file.path() + " to each node. The account remains valid on a node until that node has"
-                            + " the updated file.");
+            console.tell("Copy " + file.path()
+                    + " to each node. The account remains valid on a node until that node has" + " the updated file.");
         }
     }
 }

@@ -206,7 +206,8 @@ public final class BackupCommand extends ClientCommand {
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
                     "A backup must read all keys" + Writing.under(prefix)
-                            + ", but this account can read only some of them. Use an account created with --read '" + prefix
+                            + ", but this account can read only some of them. Use an account created with --read '"
+                            + prefix
                             + "', or choose a narrower --prefix");
         });
         if (partial) {
@@ -237,10 +238,9 @@ public final class BackupCommand extends ClientCommand {
     /** A run outlasts a restart of the nodes. If they came back empty, it would pass for a whole backup of the former cluster. */
     private static void requireSame(Origin before, Origin after) throws IOException {
         if (before.isKnown() && after.isKnown() && !before.equals(after)) {
-            throw new IOException(
-                    "the cluster id changed from " + before.id() + " to " + after.id()
-                            + " during the backup. Check that no node has lost its data, and that all --server"
-                            + " addresses belong to the same cluster");
+            throw new IOException("the cluster id changed from " + before.id() + " to " + after.id()
+                    + " during the backup. Check that no node has lost its data, and that all --server"
+                    + " addresses belong to the same cluster");
         }
     }
 }

@@ -212,9 +212,8 @@ final class BackupDirectory {
         List<Backup> all = Stream.concat(older.stream(), Stream.of(added)).toList();
         all.stream()
                 .filter(backup -> !backup.isReadable())
-                .forEach(
-                        backup -> warn.accept(backup.name() + " cannot be read, so it does not count towards --keep"
-                                + " and will not be removed"));
+                .forEach(backup -> warn.accept(backup.name() + " cannot be read, so it does not count towards --keep"
+                        + " and will not be removed"));
         if (!added.isReadable()) {
             return;
         }

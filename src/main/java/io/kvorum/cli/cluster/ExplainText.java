@@ -74,9 +74,9 @@ final class ExplainText {
             JsonObject record = replica.getJsonObject("record");
             if (record != null) {
                 String promise = record.getString("promise");
-                lines.add(
-                        node + " has vector clock " + record.getJsonObject("clock").encode()
-                                + (promise == null ? "" : " and Paxos promise " + promise));
+                lines.add(node + " has vector clock "
+                        + record.getJsonObject("clock").encode()
+                        + (promise == null ? "" : " and Paxos promise " + promise));
             } else if (replica.getString("detail") != null) {
                 lines.add("No result from " + node + ". " + replica.getString("detail"));
             }

@@ -54,8 +54,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--n",
             paramLabel = "N",
-            description = "Number of replicas per key. Changing N resets W and R to majorities unless you specify"
-                    + " them.")
+            description =
+                    "Number of replicas per key. Changing N resets W and R to majorities unless you specify" + " them.")
     private Integer n;
 
     @Option(names = "--w", paramLabel = "W", description = "Number of replicas that must acknowledge a write.")

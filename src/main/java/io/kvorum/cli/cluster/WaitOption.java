@@ -20,8 +20,7 @@ public final class WaitOption {
 
     @Option(
             names = "--wait",
-            description =
-                    "Wait until every member has received the keys it now owns. Prints progress to stderr.")
+            description = "Wait until every member has received the keys it now owns. Prints progress to stderr.")
     private boolean wanted;
 
     @Option(

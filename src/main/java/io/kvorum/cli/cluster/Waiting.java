@@ -56,8 +56,7 @@ final class Waiting implements AutoCloseable {
 
     /** The failure that gives the time that has passed, and then the state. */
     CliException overdue(String state) {
-        return new CliException(
-                Exit.UNAVAILABLE, "still_waiting", "Timed out after " + mostSeconds + " s. " + state);
+        return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + mostSeconds + " s. " + state);
     }
 
     /** Tells the state if it is news or has not been told for a while, and rests. */

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 /** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
 public final class CredentialOptions {
     public static final String TOKEN_VARIABLE = "KVORUM_TOKEN";
-    static final String HOW_TO_PASS = "Pass a token with --token-file FILE or in the environment variable "
-            + TOKEN_VARIABLE;
+    static final String HOW_TO_PASS =
+            "Pass a token with --token-file FILE or in the environment variable " + TOKEN_VARIABLE;
 
     @Option(
             names = "--cacert",
@@ -37,9 +37,8 @@ public final class CredentialOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description =
-                    "File containing the token (env KVORUM_TOKEN_FILE). Alternatively, set " + TOKEN_VARIABLE
-                            + " to the token itself.")
+            description = "File containing the token (env KVORUM_TOKEN_FILE). Alternatively, set " + TOKEN_VARIABLE
+                    + " to the token itself.")
     private String tokenFile;
 
     /**

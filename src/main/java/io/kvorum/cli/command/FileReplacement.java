@@ -164,8 +164,8 @@ public final class FileReplacement implements AutoCloseable {
         } catch (FileSystemException e) {
             if (isStrict) {
                 throw new IOException(
-                        "cannot preserve the file's owner and group (" + old.owner().getName() + ":"
-                                + old.group().getName() + "). Run the command with sudo",
+                        "cannot preserve the file's owner and group ("
+                                + old.owner().getName() + ":" + old.group().getName() + "). Run the command with sudo",
                         e);
             }
             if (!view.readAttributes().group().equals(old.group())) {

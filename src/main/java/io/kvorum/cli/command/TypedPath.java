@@ -47,7 +47,9 @@ public final class TypedPath {
         String text = of(typed).toString();
         if (!LOCALE.newEncoder().canEncode(text)) {
             throw new CliException(
-                    Exit.USAGE, "usage", "Cannot open " + typed + " because the current locale cannot encode the path."
+                    Exit.USAGE,
+                    "usage",
+                    "Cannot open " + typed + " because the current locale cannot encode the path."
                             + " Set LC_ALL=C.UTF-8");
         }
         return text;

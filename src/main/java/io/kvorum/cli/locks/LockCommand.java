@@ -283,8 +283,8 @@ public final class LockCommand extends ClientCommand {
             session.await(commandStarted ? lock.unlock() : lock.unlockNow());
         } catch (KvClientException e) {
             if (held) {
-                console().tell("Could not release the lock, so it may stay held until its lease expires: "
-                        + e.detail());
+                console()
+                        .tell("Could not release the lock, so it may stay held until its lease expires: " + e.detail());
             }
         }
     }

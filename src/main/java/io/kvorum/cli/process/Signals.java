@@ -41,8 +41,11 @@ public final class Signals {
         try {
             install(signal(name), proxy(name, handler));
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
-            LOG.warn("Cannot handle SIG{} on this platform, so this signal will stop the node without a clean"
-                    + " shutdown", name, e);
+            LOG.warn(
+                    "Cannot handle SIG{} on this platform, so this signal will stop the node without a clean"
+                            + " shutdown",
+                    name,
+                    e);
         }
     }
 

@@ -136,8 +136,8 @@ public final class ServerCommand implements Callable<Integer> {
     private void set(String text) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-            throw usage("--set must have the form SECTION.FIELD=VALUE, such as wal.fsync=interval, got \"" + text
-                    + "\"");
+            throw usage(
+                    "--set must have the form SECTION.FIELD=VALUE, such as wal.fsync=interval, got \"" + text + "\"");
         }
         flag(text.substring(0, equals), text.substring(equals + 1));
     }

@@ -80,9 +80,8 @@ public final class KeySpelling {
                 continue;
             }
             if (i + 2 >= raw.length || !HexFormat.isHexDigit(raw[i + 1]) || !HexFormat.isHexDigit(raw[i + 2])) {
-                throw new IllegalArgumentException(
-                        "Invalid percent-encoding in \"" + encoded + "\": % must be followed by two hex digits. Write"
-                                + " a literal % as %25");
+                throw new IllegalArgumentException("Invalid percent-encoding in \"" + encoded
+                        + "\": % must be followed by two hex digits. Write" + " a literal % as %25");
             }
             bytes.write(HexFormat.fromHexDigit(raw[i + 1]) << 4 | HexFormat.fromHexDigit(raw[i + 2]));
             i += 2;

@@ -40,8 +40,8 @@ final class CsvHeader {
             boolean isNamed = options.columns().containsKey(column);
             if (places.isEmpty()) {
                 if (isNamed) {
-                    throw new IOException("the header has no column \"" + options.heading(column) + "\" for "
-                            + column.flag);
+                    throw new IOException(
+                            "the header has no column \"" + options.heading(column) + "\" for " + column.flag);
                 }
                 continue;
             }

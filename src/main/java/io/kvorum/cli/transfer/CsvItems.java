@@ -250,7 +250,7 @@ final class CsvItems implements Items {
 
     /** What a file needs that is taken for a table, for the one who has another. */
     static String expected(CsvOptions options) {
-        return "CSV with the columns \"" + options.heading(Column.KEY) + "\" and \""
-                + options.heading(Column.VALUE) + "\"";
+        return "CSV with the columns \"" + options.heading(Column.KEY) + "\" and \"" + options.heading(Column.VALUE)
+                + "\"";
     }
 }

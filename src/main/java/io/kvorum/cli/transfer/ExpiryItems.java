@@ -183,9 +183,8 @@ public final class ExpiryItems implements Items {
                             + " --expires-column. If they are milliseconds, import again with --ttl-unit ms");
         }
         if (sawThousands) {
-            warnings.add(
-                    "the dot in some TTLs was read as a decimal point (86.400 as 86.4). If it is a thousands"
-                            + " separator, remove it and import again");
+            warnings.add("the dot in some TTLs was read as a decimal point (86.400 as 86.4). If it is a thousands"
+                    + " separator, remove it and import again");
         }
         return warnings;
     }

@@ -173,8 +173,10 @@ public final class ImportRun {
         keys++;
         int values = entry.puts().size();
         if (values > 1 && !last.siblings()) {
-            refuse(entry, "only the newest of " + values + " siblings (concurrent values) was kept, because this"
-                    + " cluster uses last-write-wins");
+            refuse(
+                    entry,
+                    "only the newest of " + values + " siblings (concurrent values) was kept, because this"
+                            + " cluster uses last-write-wins");
         }
     }
 

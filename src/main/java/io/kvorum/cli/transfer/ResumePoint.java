@@ -50,8 +50,8 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
         if (text != null && EntryForm.read(0, text) instanceof Item.Entry entry) {
             return entry.key();
         }
-        throw new IOException("cannot resume, because the file's " + which
-                + " line was not written by \"kvorum export\"");
+        throw new IOException(
+                "cannot resume, because the file's " + which + " line was not written by \"kvorum export\"");
     }
 
     /** The place after the last line end before this one; 0 when there is none. */

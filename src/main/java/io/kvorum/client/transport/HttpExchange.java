@@ -161,7 +161,8 @@ public final class HttpExchange<T> {
                     if (!done && renewed.succeeded()) {
                         beginWhenDue(preferred.get(0));
                     } else if (!done) {
-                        fail(summary("The request was not sent. " + renewed.cause().getMessage()));
+                        fail(summary(
+                                "The request was not sent. " + renewed.cause().getMessage()));
                     }
                 }));
         transport.authorization().renew(renewal);

@@ -183,8 +183,8 @@ public final class HttpWatch implements WatchTransport.Connection {
     }
 
     private void answered(HttpClientResponse response) {
-        response.exceptionHandler(broken -> finish(passing("the stream was interrupted: "
-                + FailureLog.reason(broken), broken)));
+        response.exceptionHandler(
+                broken -> finish(passing("the stream was interrupted: " + FailureLog.reason(broken), broken)));
         String type = String.valueOf(response.getHeader("Content-Type")).toLowerCase(Locale.ROOT);
         if (response.statusCode() != 200 || !type.startsWith(EVENTS)) {
             readRefusal(response);

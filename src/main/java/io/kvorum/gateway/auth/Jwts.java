@@ -89,7 +89,8 @@ final class Jwts {
         }
         if (now + leewayMillis < verdict.fromMillis()) {
             throw TokenFault.NOT_YET_VALID.refusal(
-                    need, "The JWT is not valid yet (nbf claim). Check the clocks on the node and the identity provider");
+                    need,
+                    "The JWT is not valid yet (nbf claim). Check the clocks on the node and the identity provider");
         }
         return verdict.caller();
     }

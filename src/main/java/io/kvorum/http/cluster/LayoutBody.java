@@ -46,7 +46,8 @@ final class LayoutBody {
                 (Boolean) fields.get("zones"),
                 members(fields));
         if (described(request).isEmpty()) {
-            throw invalid("The body specifies no change; expected at least one of the fields n, w, r, zones and members");
+            throw invalid(
+                    "The body specifies no change; expected at least one of the fields n, w, r, zones and members");
         }
         return new SetLayout(request, fields.flag("dryRun"));
     }
@@ -82,8 +83,7 @@ final class LayoutBody {
             return null;
         }
         if (!(found instanceof JsonArray ids) || ids.isEmpty() || !ids.stream().allMatch(String.class::isInstance)) {
-            throw invalid(
-                    "The field \"members\" must be a non-empty array of node ids, like [\"node1\", \"node2\"]");
+            throw invalid("The field \"members\" must be a non-empty array of node ids, like [\"node1\", \"node2\"]");
         }
         return ids.stream().map(id -> ClusterRoutes.id((String) id)).toList();
     }

@@ -116,8 +116,7 @@ public final class Accept {
 
     private static KvorumException malformed(String range) {
         return new KvorumException(
-                FailureCode.INVALID_REQUEST,
-                "The Accept header contains an invalid media range \"" + range + "\"");
+                FailureCode.INVALID_REQUEST, "The Accept header contains an invalid media range \"" + range + "\"");
     }
 
     /** Whether everything is as welcome as everything else. */

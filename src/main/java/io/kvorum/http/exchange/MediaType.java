@@ -79,7 +79,8 @@ public record MediaType(String name, String charset) {
         if (!plain && (name.equals(JSON_NAME) || name.equals(NDJSON_NAME))) {
             throw new KvorumException(
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "Content-Type " + name + " has malformed parameters or more than one charset: \"" + parameters + "\"");
+                    "Content-Type " + name + " has malformed parameters or more than one charset: \"" + parameters
+                            + "\"");
         }
         return charset;
     }

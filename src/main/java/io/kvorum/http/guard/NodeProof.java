@@ -79,7 +79,8 @@ final class NodeProof {
             return because(certified, "its subject alternative names include no host name or IP address");
         }
         return control.asksNewcomersForSecret() && (known == null || !known.knows(id))
-                ? Optional.of("A certificate alone is not enough to join this cluster. Set access.clusterSecretFile on the new node")
+                ? Optional.of(
+                        "A certificate alone is not enough to join this cluster. Set access.clusterSecretFile on the new node")
                 : Optional.empty();
     }
 

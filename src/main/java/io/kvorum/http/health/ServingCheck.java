@@ -81,7 +81,8 @@ public final class ServingCheck {
         }
         // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
         if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
-            throw refusal("unreached", "The node cannot reach any other member yet. If this persists, check the node's log");
+            throw refusal(
+                    "unreached", "The node cannot reach any other member yet. If this persists, check the node's log");
         }
         long missing = reached.stream()
                 .filter(member -> !member.equals(self) && !pingedBy.contains(member))

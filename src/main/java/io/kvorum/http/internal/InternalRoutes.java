@@ -161,8 +161,7 @@ public final class InternalRoutes {
         if (records.size() > 1 && body.length > limits.batchBytes()) {
             throw new KvorumException(
                     FailureCode.TOO_LARGE,
-                    "A batch must not exceed " + limits.batchBytes() + " bytes (limits.batchBytes), got "
-                            + body.length,
+                    "A batch must not exceed " + limits.batchBytes() + " bytes (limits.batchBytes), got " + body.length,
                     Map.of("limit", limits.batchBytes()));
         }
         if (!batch && records.size() != 1) {
@@ -184,7 +183,8 @@ public final class InternalRoutes {
         String self = config.node().id();
         if (members.hasApplied(self) && !members.isReplica(self)) {
             KvorumException refusal = new KvorumException(
-                    FailureCode.UNAVAILABLE, "Node " + self + " cannot accept records until a layout change makes it a replica");
+                    FailureCode.UNAVAILABLE,
+                    "Node " + self + " cannot accept records until a layout change makes it a replica");
             return Future.succeededFuture(
                     records.results(Collections.nCopies(records.good().size(), refusal)));
         }

@@ -255,8 +255,8 @@ public final class PeerGate {
                             "The header " + InternalHeaders.CLUSTER + " is missing; it must name the sender's cluster")
                     : new KvorumException(
                             FailureCode.FOREIGN_CLUSTER,
-                            "This node belongs to cluster \"" + cluster + "\", but the request is for cluster \"" + named
-                                    + "\"",
+                            "This node belongs to cluster \"" + cluster + "\", but the request is for cluster \""
+                                    + named + "\"",
                             Map.of("cluster", cluster));
         }
         String theirs = exchange.header(PLACEMENT);
@@ -432,7 +432,8 @@ public final class PeerGate {
             return new Member("sender", address).address();
         } catch (IllegalArgumentException e) {
             throw new KvorumException(
-                    FailureCode.INVALID_REQUEST, "The header " + InternalHeaders.ADDRESS + " is invalid: " + e.getMessage());
+                    FailureCode.INVALID_REQUEST,
+                    "The header " + InternalHeaders.ADDRESS + " is invalid: " + e.getMessage());
         }
     }
 

@@ -60,9 +60,11 @@ final class Handshake extends ChannelDuplexHandler {
         place = port.begin(
                 from,
                 () -> refuse(
-                        TlsPort.Refusal.CROWDED, "too many handshakes are in progress, and this client address has the most"));
+                        TlsPort.Refusal.CROWDED,
+                        "too many handshakes are in progress, and this client address has the most"));
         alarm = scheduler.after(
-                PATIENCE_MILLIS, () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));
+                PATIENCE_MILLIS,
+                () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));
     }
 
     @Override
@@ -179,7 +181,10 @@ final class Handshake extends ChannelDuplexHandler {
             refuse(
                     TlsPort.Refusal.FAILED,
                     REFUSED_CERTIFICATE
-                            + credentials.get().refusal(chain).orElse("because the CAs were reloaded during the handshake"));
+                            + credentials
+                                    .get()
+                                    .refusal(chain)
+                                    .orElse("because the CAs were reloaded during the handshake"));
         }
         if (!end()) {
             return;

@@ -102,9 +102,10 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         return "the layout with members " + move.members().ids()
                 + (move.members().zones().isEmpty()
                         ? ""
-                        : ", zones "
-                                + new TreeSet<>(move.members().zones().values()))
-                + (move.quorum() == null ? "" : " and quorum settings " + move.quorum().text());
+                        : ", zones " + new TreeSet<>(move.members().zones().values()))
+                + (move.quorum() == null
+                        ? ""
+                        : " and quorum settings " + move.quorum().text());
     }
 
     private void warnOfFlags(QuorumSpec electedOrNull) {

@@ -57,8 +57,8 @@ public final class ReplicationMeters implements ReplicationListener {
         redeliveryDropped =
                 counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "dropped");
         hedged = counter("kvorum.reads.hedged", "Extra replica reads sent because another replica was slow");
-        removed = counter(
-                "kvorum.cleanup.records", "Records removed because this node no longer replicates their keys");
+        removed =
+                counter("kvorum.cleanup.records", "Records removed because this node no longer replicates their keys");
         forgotten = counter("kvorum.ended.removed", "Expired records removed from this node");
         purged = counter(
                 "kvorum.tombstones.purged",

@@ -47,10 +47,7 @@ public final class TransferMeters implements TransferListener {
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
                 "Copying {}% of the key space to this node for member list epoch {}. The transfer needs a full copy from {} of these nodes: {}",
-                String.format(Locale.ROOT, "%.1f", 100 * share),
-                topology.epoch(),
-                needed,
-                String.join(", ", sources));
+                String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), needed, String.join(", ", sources));
     }
 
     @Override

@@ -56,8 +56,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Move the file away, or start once with --salvage to set it aside. "
-                            + file.withoutIt(),
+                    damage + ". Move the file away, or start once with --salvage to set it aside. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();

@@ -42,7 +42,8 @@ final class StoredVotes {
     private PendingVote take(Step step, boolean hasRoom) {
         try {
             if (!hasRoom && step.record() == null) {
-                throw new KvorumException(FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
+                throw new KvorumException(
+                        FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
             }
             return engine.vote(step, clock.wallMillis());
         } catch (KvorumException refused) {

@@ -78,11 +78,13 @@ public final class StartupGate {
         if (contact.isComplete()) {
             contact = pingAll.get();
         }
-        return contact.compose(asked -> incarnations.isAcquainted()
-                ? ended()
-                : Future.failedFuture(new KvorumException(
-                        FailureCode.NOT_READY,
-                        "The node is new and has not heard from any member yet, so its member list may be out of date")));
+        return contact.compose(
+                asked -> incarnations.isAcquainted()
+                        ? ended()
+                        : Future.failedFuture(
+                                new KvorumException(
+                                        FailureCode.NOT_READY,
+                                        "The node is new and has not heard from any member yet, so its member list may be out of date")));
     }
 
     private Future<Void> ended() {

@@ -501,7 +501,8 @@ final class RoundCoordination {
     }
 
     private KvorumException unavailable() {
-        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The Paxos round for this key did not complete. " + obstacle);
+        return new KvorumException(
+                FailureCode.VOTERS_UNAVAILABLE, "The Paxos round for this key did not complete. " + obstacle);
     }
 
     private void giveUp(KvorumException why) {

@@ -45,7 +45,8 @@ final class Minter {
             renew();
             notices.accept("This node has no record of one of its own writes (" + before + ":" + counterSeen
                     + ") that other nodes have seen. Its data directory may have been restored from a copy."
-                    + " To avoid reusing write ids, the node now uses the id prefix " + actor + ". No action is needed");
+                    + " To avoid reusing write ids, the node now uses the id prefix " + actor
+                    + ". No action is needed");
         }
     }
 

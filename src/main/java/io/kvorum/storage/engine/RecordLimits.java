@@ -148,7 +148,7 @@ final class RecordLimits {
                 ? ". Removed records still count for another " + heldBack
                         + " bytes. Try again after the next snapshot, which frees that memory"
                 : ". Give the node more memory, delete keys, or restart the node with storage.engine=disk."
-                + " Run \"kvorum usage\" to see what is using the space";
+                        + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
                 FailureCode.MEMORY_FULL,
                 "Storage memory is full: records use " + taken + " bytes of heap, including fragmentation,"

@@ -39,9 +39,8 @@ final class UrgentSnapshots {
 
     private void failed(Throwable cause) {
         listener.snapshotFailed();
-        listener.notice(
-                "The snapshot failed and will be retried. Until a snapshot succeeds, the node cannot trim the"
-                        + " write-ahead log or reuse the memory of removed records. Cause: " + cause.getMessage());
+        listener.notice("The snapshot failed and will be retried. Until a snapshot succeeds, the node cannot trim the"
+                + " write-ahead log or reuse the memory of removed records. Cause: " + cause.getMessage());
         scheduler.after(RETRY_MILLIS, this::take);
     }
 }

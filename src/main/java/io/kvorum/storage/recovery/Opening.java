@@ -50,10 +50,9 @@ public final class Opening {
     private void warnOfMemory(Recovery.Progress progress) {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
-            listener.notice(
-                    "Storage memory reached its limit after loading " + (progress.bytesRead() >> 20) + " of "
-                            + (progress.bytesTotal() >> 20) + " MiB of data files. If startup runs out of memory, "
-                            + MEMORY_REMEDY);
+            listener.notice("Storage memory reached its limit after loading " + (progress.bytesRead() >> 20) + " of "
+                    + (progress.bytesTotal() >> 20) + " MiB of data files. If startup runs out of memory, "
+                    + MEMORY_REMEDY);
         }
     }
 

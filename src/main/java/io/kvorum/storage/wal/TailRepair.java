@@ -94,16 +94,15 @@ public final class TailRepair {
             return;
         }
         WalFormat.Commit closing = last.closingCommit();
-        notices.add(
-                "Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + ", removing "
-                        + (file.size() - last.goodEnd()) + " bytes after "
-                        + (closing == null
-                                ? "commit " + last.lastCommit()
-                                : closing.records() + " records of the incomplete batch")
-                        + " (" + last.damage() + "). "
-                        + (settings.fsync() == FsyncPolicy.ALWAYS
-                                ? "No acknowledged writes were lost, unless the disk corrupted the file afterwards"
-                                : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
+        notices.add("Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + ", removing "
+                + (file.size() - last.goodEnd()) + " bytes after "
+                + (closing == null
+                        ? "commit " + last.lastCommit()
+                        : closing.records() + " records of the incomplete batch")
+                + " (" + last.damage() + "). "
+                + (settings.fsync() == FsyncPolicy.ALWAYS
+                        ? "No acknowledged writes were lost, unless the disk corrupted the file afterwards"
+                        : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
         file.truncate(last.goodEnd());
         // Before anything is written behind the cut: a crash must not bring the cut part back behind new bytes.
         Durable.sync(file, last.name());

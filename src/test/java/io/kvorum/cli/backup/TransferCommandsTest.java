@@ -477,8 +477,7 @@ class TransferCommandsTest {
         assertThat(outcome.exit()).isEqualTo(1);
         assertThat(outcome.err().lines())
                 .hasSize(3)
-                .anyMatch(
-                        line -> line.equals("kvorum: line 2: key \"b\": missing field \"value\" or \"valueBase64\""))
+                .anyMatch(line -> line.equals("kvorum: line 2: key \"b\": missing field \"value\" or \"valueBase64\""))
                 .anyMatch(line -> line.startsWith("kvorum: line 3: key \"xxx") && line.endsWith("(invalid_key)"))
                 .last()
                 .isEqualTo("kvorum: Wrote 1 key; 2 rejected (see above) (not_taken)");

@@ -273,8 +273,8 @@ class ClusterCommandsTest extends CliTest {
 
         status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
         node.route("GET /cluster/status", 200, status);
-        assertThat(run("cluster", "status").out()).contains("Account settings differ between nodes (digests: 0a1b on"
-                + " node1; none on node-two).");
+        assertThat(run("cluster", "status").out())
+                .contains("Account settings differ between nodes (digests: 0a1b on" + " node1; none on node-two).");
     }
 
     @Test

@@ -187,8 +187,9 @@ class SetCommandTest extends CliTest {
 
         Outcome outcome = run("cluster", "set", "--n", "2", "--wait-seconds", "1");
 
-        assertThat(outcome.err()).endsWith("after 1 s. The layout change is still in progress. The switch waits for a"
-                + " (still_waiting)\n");
+        assertThat(outcome.err())
+                .endsWith("after 1 s. The layout change is still in progress. The switch waits for a"
+                        + " (still_waiting)\n");
         assertThat(outcome.exit()).isEqualTo(5);
     }
 

@@ -253,11 +253,7 @@ class FormatsTest {
     void a_single_line_that_is_broken_is_not_taken_for_an_object_of_keys() throws IOException {
         assertThat(read("{\"key\":\"n\",\"value\":NaN}"))
                 .containsExactly("1: key \"n\": invalid JSON at column 23: Non-standard token 'NaN'");
-        assertThat(read("{\"key\":\"n\",\"val"))
-                .hasSize(1)
-                .first()
-                .asString()
-                .startsWith("1: key \"n\": invalid JSON");
+        assertThat(read("{\"key\":\"n\",\"val")).hasSize(1).first().asString().startsWith("1: key \"n\": invalid JSON");
     }
 
     @Test
@@ -266,9 +262,7 @@ class FormatsTest {
                 .containsExactly("1: missing field \"key\"", "2: missing field \"key\"");
         assertThat(read("[{\"key\":\"a\",\"id\":0,\"value\":\"YmFy\"}, 7, [8]]"))
                 .containsExactly(
-                        "1: key \"a\": unknown field \"id\"",
-                        "1: expected a JSON object",
-                        "1: expected a JSON object");
+                        "1: key \"a\": unknown field \"id\"", "1: expected a JSON object", "1: expected a JSON object");
     }
 
     @Test
@@ -317,8 +311,8 @@ class FormatsTest {
         assertThatThrownBy(() -> read("a,1\nb,2\n"))
                 .hasMessageContaining("CSV with the columns \"key\" and \"value\"")
                 .hasMessageContaining("--key-column");
-        assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4, 0, 0})).hasMessageContaining("spreadsheet or an"
-                + " archive");
+        assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4, 0, 0}))
+                .hasMessageContaining("spreadsheet or an" + " archive");
         assertThatThrownBy(() -> read("{\"kvorumBackup\":1,\"created\":\"\"}\n"))
                 .hasMessageContaining("kvorum restore");
     }

@@ -582,8 +582,9 @@ class InternalRoutesTest {
         RawHttp.Answer released = api.send("GET", "/internal/topology", CLUSTER, "kvorum", "X-Kvorum-Node", "node4");
         assertProblem(released, 403, "foreign_cluster");
         assertThat(released.json().getString("detail"))
-                .isEqualTo("This cluster requires protocol level 2, but node4 supports only level 1. Upgrade node4 to version "
-                        + BuildVersion.read() + " or later");
+                .isEqualTo(
+                        "This cluster requires protocol level 2, but node4 supports only level 1. Upgrade node4 to version "
+                                + BuildVersion.read() + " or later");
 
         String[] held = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=1,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", held).json().getString("detail"))

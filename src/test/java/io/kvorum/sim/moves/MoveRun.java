@@ -132,7 +132,8 @@ public final class MoveRun {
         LayoutChange wanted = moves.newest().layout().wanted();
         return haveAllComeExcept(wanted == null ? List.of() : wanted.leaving())
                 && statuses()
-                        .anyMatch(status -> status != null && status.detail().contains(", but the cluster would have "));
+                        .anyMatch(
+                                status -> status != null && status.detail().contains(", but the cluster would have "));
     }
 
     /** Whether each node that was started has found the cluster, and knows all that any other does. */

@@ -13,8 +13,7 @@ import java.util.List;
 record StallReason(String text, boolean mayPass) {
     static final StallReason STARTING =
             new StallReason("The node has just started and is waiting to hear from another member", true);
-    static final StallReason DISK =
-            new StallReason("The node cannot write voters.json. Free up disk space", false);
+    static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
             "permanently stop every node that is not a member, then run \"kvorum cluster confirm\" to resume conditional writes";

@@ -317,8 +317,9 @@ public final class VoterWatch {
     KvorumException refuse(String what) {
         refusals.increment();
         refusalBeat = beats;
-        String why =
-                status == null || status.detail() == null ? "The Paxos voters are changing; try again" : status.detail();
+        String why = status == null || status.detail() == null
+                ? "The Paxos voters are changing; try again"
+                : status.detail();
         return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + ". " + why);
     }
 

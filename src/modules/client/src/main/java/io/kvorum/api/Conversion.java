@@ -60,8 +60,8 @@ final class Conversion {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
-                    "A value of type " + value.getClass().getName() + " cannot be written as JSON: "
-                            + e.getMessage(), e);
+                    "A value of type " + value.getClass().getName() + " cannot be written as JSON: " + e.getMessage(),
+                    e);
         }
     }
 

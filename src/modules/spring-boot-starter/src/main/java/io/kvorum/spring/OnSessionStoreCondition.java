@@ -27,8 +27,8 @@ final class OnSessionStoreCondition extends SpringBootCondition {
         return OTHER_STORES.stream()
                 .filter(store -> ClassUtils.isPresent(store, context.getClassLoader()))
                 .findFirst()
-                .map(store -> ConditionOutcome.noMatch("found another session store (" + store + "), and " + PROPERTY
-                        + " is not set"))
+                .map(store -> ConditionOutcome.noMatch(
+                        "found another session store (" + store + "), and " + PROPERTY + " is not set"))
                 .orElseGet(() -> ConditionOutcome.match("found no other session store"));
     }
 }

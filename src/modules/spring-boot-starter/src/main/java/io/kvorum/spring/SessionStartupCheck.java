@@ -60,12 +60,11 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
         for (ConfigurableSessionRepository repository :
                 context.getBeansOfType(ConfigurableSessionRepository.class).values()) {
             if (!repository.isEncrypting()) {
-                LOG.warn(
-                        "Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
-                                + " hijack them. Generate a secret with \"openssl rand -base64 32\" and set"
-                                + " kvorum.session.secret (or call setSecrets() if you declare your own repository)."
-                                + " For a rolling update, first set the property to \"none,SECRET\" on all servers,"
-                                + " then to \"SECRET\"");
+                LOG.warn("Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
+                        + " hijack them. Generate a secret with \"openssl rand -base64 32\" and set"
+                        + " kvorum.session.secret (or call setSecrets() if you declare your own repository)."
+                        + " For a rolling update, first set the property to \"none,SECRET\" on all servers,"
+                        + " then to \"SECRET\"");
             }
         }
     }
@@ -96,9 +95,8 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                     + " @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
-                .orElse(
-                        "Kvorum can store sessions only for a servlet or WebFlux application that has no other"
-                                + " session store and no custom webSessionManager bean");
+                .orElse("Kvorum can store sessions only for a servlet or WebFlux application that has no other"
+                        + " session store and no custom webSessionManager bean");
     }
 
     static List<String> beans(ApplicationContext context, String... types) {

@@ -112,8 +112,8 @@ public final class KvorumCacheAutoConfiguration {
                         context.getBeanProvider(CacheManager.class).stream()
                                 .anyMatch(manager -> AopUtils.getTargetClass(manager) == KvorumCacheManager.class),
                         but + "the application declares its own cache manager ("
-                            + String.join(", ", beansOf(CacheManager.class, context))
-                            + "). Remove that bean or the property");
+                                + String.join(", ", beansOf(CacheManager.class, context))
+                                + "). Remove that bean or the property");
             };
         }
     }
@@ -137,11 +137,10 @@ public final class KvorumCacheAutoConfiguration {
         return Stream.of(cache.namespace(), environment.getProperty("spring.application.name"))
                 .filter(StringUtils::hasText)
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "No cache namespace is configured. Set spring.application.name or"
-                                        + " kvorum.cache.namespace. Applications that use the same namespace"
-                                        + " share caches"));
+                .orElseThrow(() ->
+                        new IllegalStateException("No cache namespace is configured. Set spring.application.name or"
+                                + " kvorum.cache.namespace. Applications that use the same namespace"
+                                + " share caches"));
     }
 
     private static CacheSerializer javaSerializer(KvorumCacheProperties cache, ApplicationContext context) {

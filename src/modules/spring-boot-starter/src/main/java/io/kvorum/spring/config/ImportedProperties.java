@@ -118,7 +118,8 @@ final class ImportedProperties extends MapPropertySource {
             }
             if (READ_BEFORE_IMPORT.stream().anyMatch(property::startsWith)) {
                 throw unusable(
-                        entry, "profiles and imports are resolved before Kvorum is read. Set this property in the"
+                        entry,
+                        "profiles and imports are resolved before Kvorum is read. Set this property in the"
                                 + " application's own configuration");
             }
             if (properties.put(property, text(entry)) != null) {

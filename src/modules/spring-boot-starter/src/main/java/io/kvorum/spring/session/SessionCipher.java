@@ -57,8 +57,9 @@ final class SessionCipher {
     private static SecretKeySpec parse(String text, int position) {
         String which = "Secret " + position + " in kvorum.session.secret ";
         // Spring Boot binds an unresolved placeholder as it is, and its name would make a guessable secret.
-        Assert.isTrue(!text.contains("${"), which + "has an unresolved placeholder. Define the variable that the"
-                + " placeholder refers to");
+        Assert.isTrue(
+                !text.contains("${"),
+                which + "has an unresolved placeholder. Define the variable that the" + " placeholder refers to");
         Assert.isTrue(
                 text.length() >= MIN_SECRET_LENGTH,
                 which + "must have at least " + MIN_SECRET_LENGTH
