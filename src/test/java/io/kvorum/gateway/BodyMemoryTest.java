@@ -39,7 +39,7 @@ class BodyMemoryTest {
     void what_may_be_taken_follows_what_others_leave() {
         memory.take(60);
         limit = 70;
-        assertThatThrownBy(() -> memory.take(11)).hasMessageContaining("the limit is 70");
+        assertThatThrownBy(() -> memory.take(11)).hasMessageContaining("60 of 70 bytes in use");
         memory.take(10);
     }
 }

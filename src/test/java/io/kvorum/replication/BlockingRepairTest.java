@@ -142,7 +142,7 @@ class BlockingRepairTest {
         node.replicas.failFetch("node3", FailureCode.UNAVAILABLE);
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
-        assertThat(exception(read)).hasMessageContaining("could not be written to");
+        assertThat(exception(read)).hasMessageContaining("could not bring 2 replicas up to date");
         assertThat(node.time.timers()).isZero();
     }
 

@@ -70,11 +70,11 @@ class ExpiryItemsTest {
     @CsvSource({
         "2030-12-24 20:15:30, --time-zone",
         "3600, --ttl-column",
-        "0, must be",
-        "01/02/2030, must be",
-        "20301224201530, must be",
-        "2030-02-30 00:00:00Z, must be",
-        "2030-12-24 20:15:30 CST, must be",
+        "0, is invalid",
+        "01/02/2030, is invalid",
+        "20301224201530, is invalid",
+        "2030-02-30 00:00:00Z, is invalid",
+        "2030-12-24 20:15:30 CST, is invalid",
         "0001-01-01T00:00:00Z, 1970 or later"
     })
     void an_unclear_time_is_refused(String cell, String advice) throws IOException {

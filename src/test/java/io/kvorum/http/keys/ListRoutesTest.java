@@ -104,7 +104,7 @@ class ListRoutesTest {
     @Test
     void what_no_key_can_begin_with_and_what_nobody_can_read_is_refused() {
         assertThat(api.send("GET", "/kv?prefix=" + "a".repeat(1_025)).json().getString("detail"))
-                .contains("\"prefix\" has 1025 bytes");
+                .contains("\"prefix\" is 1025 bytes");
         assertThat(api.send("GET", "/kv", "Accept", "text/html").status()).isEqualTo(406);
         assertThat(api.send("GET", "/kv/k?limit=5").json().getString("detail")).contains("\"limit\" is not known here");
     }

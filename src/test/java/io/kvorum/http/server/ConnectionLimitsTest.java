@@ -32,7 +32,7 @@ class ConnectionLimitsTest {
     @Test
     void the_warning_names_both_numbers_and_the_way_out() {
         assertThat(ConnectionLimits.within(20_000, 1_024, false).shortage())
-                .contains("limits.connections is 20000", "only 1024 files", "accepts 512 connections")
+                .contains("limits.connections is 20000", "only 1024 files", "accepts at most 512 connections")
                 .contains("at least 20768 (ulimit -n", "or lower limits.connections");
     }
 

@@ -235,7 +235,7 @@ class TlsPortTest {
         assertThat(server.refusals)
                 .singleElement()
                 .asString()
-                .containsPattern("reject(s|ed) this node's certificate CN=node1");
+                .containsPattern("(rejected|does not trust) this node's certificate CN=node1");
     }
 
     @Test
