@@ -62,9 +62,8 @@ public record Caller(Kind kind, String name, Rights rights) {
                         || WriteRequest.needsRounds(options))) {
             throw lacks(
                     Rights.READ,
-                    " for this key. Writes also require read permission if the response could reveal stored data. This"
-                            + " applies to add, take, conditional writes, writes that return the value, and all writes"
-                            + " with conflicts=siblings");
+                    " for this key. This write requires it because the response could reveal stored data (as with"
+                            + " conditional writes, \"add\", \"take\", returnBody, or conflicts=siblings)");
         }
     }
 
@@ -86,7 +85,7 @@ public record Caller(Kind kind, String name, Rights rights) {
 
     private static String reach(String right, List<String> prefixes) {
         return prefixes.isEmpty()
-                ? "the account cannot " + right + " any keys"
+                ? "it cannot " + right + " any keys"
                 : prefixes.stream()
                         .collect(Collectors.joining(
                                 "\" or \"", "it can only " + right + " keys that begin with \"", "\""));

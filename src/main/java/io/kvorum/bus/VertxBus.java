@@ -55,7 +55,7 @@ public final class VertxBus implements Bus {
         try {
             vertx.eventBus().registerCodec(new IdentityCodec());
         } catch (IllegalStateException alreadyThere) {
-            LOG.trace("Another node in this Vert.x has registered the codec", alreadyThere);
+            LOG.trace("The event bus codec is already registered in this Vert.x instance", alreadyThere);
         }
     }
 
@@ -168,7 +168,7 @@ public final class VertxBus implements Bus {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return new KvorumException(
                     FailureCode.NOT_READY,
-                    "The node is starting or stopping, so its component " + address + " is not running; try again");
+                    "The node is starting or stopping (" + address + " is not running). Try again");
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }

@@ -57,10 +57,10 @@ final class AccountsOption {
                             .accountsFile(),
                     DEFAULT);
         } catch (ConfigException e) {
-            throw new CliException(
-                    Exit.USAGE,
-                    "usage",
-                    e.getMessage() + ". Fix the configuration, or specify the accounts file with --file");
+            String problem = Files.notExists(TypedPath.of(path))
+                    ? "The configuration file " + path + " does not exist. Check the path"
+                    : e.getMessage() + ". Fix the configuration";
+            throw new CliException(Exit.USAGE, "usage", problem + ", or specify the accounts file with --file");
         }
     }
 

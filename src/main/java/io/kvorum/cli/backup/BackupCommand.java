@@ -34,15 +34,16 @@ import picocli.CommandLine.Parameters;
         description = "Back up all keys and values of a running cluster.",
         exitCodeList = {
             "0:the backup is complete",
-            "1:the file could not be written, or the account may not read all keys",
+            "1:the file could not be written, or the account lacks permission to read all keys",
             ExitStatusHelp.USAGE,
             "3:a partial backup was written (--partial) and may be missing keys",
             "4:the cluster cannot list keys until its upgrade is complete",
-            "5:no node or too few replicas responded; no backup was written"
+            "5:the cluster is unreachable or too few replicas responded; no backup was written"
         },
         footer = {
-            "%nThe file has a temporary name until it is complete.",
-            "Only the owner can read a new file. A replaced file keeps its permissions.",
+            "%nThe backup is written under a temporary name and renamed when complete.",
+            "The output file is readable only by its owner. If it overwrites an existing",
+            "file, the existing permissions are preserved.",
             "%nExamples:",
             "  kvorum backup monday.backup",
             "  kvorum backup users.backup --prefix user:",
@@ -132,7 +133,7 @@ public final class BackupCommand extends ClientCommand {
     private void toDirectory() {
         if (directory.isEmpty() || !file.equals(STANDARD_OUTPUT)) {
             throw usage(
-                    "--dir requires a directory and cannot be combined with FILE. The backup is named automatically");
+                    "--dir requires a directory name. Omit FILE, because the backup is named automatically");
         }
         if (partial) {
             throw usage("--partial cannot be combined with --dir, because a partial backup could rotate out a complete"
@@ -218,7 +219,7 @@ public final class BackupCommand extends ClientCommand {
         try (Progress progress = new Progress(
                 console(),
                 keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN,
-                "The backup is unusable; run it again")) {
+                "The backup is unusable. Run the command again")) {
             String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
             ExportRun export = new ExportRun(cluster, progress);
             Origin origin = export.ask(cluster::origin);

@@ -92,8 +92,10 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        console.tell((paths.size() == 1 ? "the newest backup is " : "found several backups you may want to restore: ")
-                + String.join(", ", paths));
+        String lead = paths.size() == 1
+                ? "the newest backup is "
+                : "the newest backup may not be the right one to restore, so each of these will be verified: ";
+        console.tell(lead + String.join(", ", paths));
         return paths;
     }
 

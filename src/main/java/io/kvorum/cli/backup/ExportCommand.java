@@ -35,14 +35,15 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = "Export keys and values as JSON lines, which \"kvorum import\" can read.",
         exitCodeList = {
-            "0:all keys that the account may read were written",
+            "0:all keys that the account can read were exported",
             "1:the node rejected the request, or the file could not be written or resumed",
             ExitStatusHelp.USAGE,
             "4:the cluster cannot list keys until its upgrade is complete",
-            "5:no node or too few replicas responded; continue with --resume"
+            "5:the cluster is unreachable or too few replicas responded; continue with --resume"
         },
         footer = {
-            "%nOnly the owner can read a new file. A replaced file keeps its permissions.",
+            "%nThe output file is readable only by its owner. If it overwrites an existing",
+            "file, the existing permissions are preserved.",
             "%nExamples:",
             "  kvorum export keys.ndjson",
             "  kvorum export --prefix user: | jq -r .key",
@@ -113,7 +114,7 @@ public final class ExportCommand extends ClientCommand {
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
                     .tell("warning: " + file
-                            + " is missing keys, because the cluster has keys that sort before the file's first key."
+                            + " is missing keys that sort before its first entry."
                             + " If the export was started with a different --prefix, export again without --resume");
         }
     }
@@ -123,7 +124,7 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
-        cluster.whenPartial(() -> console().tell("warning: only the keys that this account may read are exported"));
+        cluster.whenPartial(() -> console().tell("warning: exporting only the keys that this account can read"));
         // How many came before, a resumed export does not know.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");

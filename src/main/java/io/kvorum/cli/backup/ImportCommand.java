@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Import keys from a file. Safe to repeat.",
         exitCodeList = {
             "0:all keys were written, except expired ones",
-            "1:the file is unreadable or ambiguous, or some entries were rejected and the rest written (error code"
-                    + " not_taken)",
+            "1:the file cannot be read or parsed, or some entries were rejected. If the error code is not_taken,"
+                    + " all other entries were imported",
             ExitStatusHelp.USAGE,
             "5:the cluster stopped accepting writes; some may have been applied. Run the import again"
         },

@@ -41,6 +41,9 @@ record Input(InputStream stream, FileChannel file) implements AutoCloseable {
 
     /** For a sentence. */
     static String name(String typed) {
+        if (typed.isEmpty()) {
+            return "\"\"";
+        }
         return isStandardInput(typed) ? "standard input" : typed;
     }
 

@@ -15,8 +15,8 @@ final class ReadQuorumOption {
     @Option(
             names = "--r",
             paramLabel = "R",
-            description = "Read quorum: a number, \"one\", \"quorum\" or \"all\". With \"one\", a single surviving"
-                    + " replica is enough, but any writes it missed are left out.")
+            description = "Read quorum: a number, \"one\", \"quorum\" or \"all\". With \"one\", a single replica"
+                    + " is enough, but the output may be missing recent writes.")
     private String text;
 
     /**

@@ -25,11 +25,11 @@ import picocli.CommandLine.Parameters;
         description = "Restore keys from a backup into a running cluster.",
         exitCodeList = {
             "0:all requested keys were written, except expired ones",
-            "1:the backup is corrupt or unreadable, the directory has several backups to choose from, or some keys"
-                    + " were rejected",
+            "1:the backup is corrupt or unreadable, it is unclear which backup in the directory to restore, or some"
+                    + " keys were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
-            "4:the cluster is being upgraded, or already has keys and neither --missing-only nor --overwrite was given",
+            "4:the cluster is not empty (use --missing-only or --overwrite), or is being upgraded",
             "5:the cluster stopped accepting writes; some may have been applied. Run the restore again"
                     + " with --missing-only or --overwrite"
         },
@@ -55,8 +55,9 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only keys that are missing from the cluster, without overwriting concurrent writes."
-                    + " Uses conditional writes, so later requests for these keys need a majority of replicas.")
+            description = "Restore only missing keys, using conditional writes so that concurrent writes are not"
+                    + " overwritten. As after any conditional write, each restored key is then available only while a"
+                    + " majority of its replicas are up.")
     private boolean missingOnly;
 
     @Option(
@@ -129,8 +130,8 @@ public final class RestoreCommand extends ClientCommand {
 
     private static String narrower(String wanted, String held) throws IOException {
         if (!wanted.startsWith(held) && !held.startsWith(wanted)) {
-            throw new IOException("the backup contains only keys" + Writing.under(held) + ", so it has no keys"
-                    + Writing.under(wanted));
+            throw new IOException("the backup has no keys" + Writing.under(wanted)
+                    + ", because it was created with --prefix \"" + held + "\"");
         }
         return wanted.startsWith(held) ? wanted : held;
     }
@@ -148,9 +149,9 @@ public final class RestoreCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
-                    "Nothing was written. This account may read only some keys, so it cannot check that"
-                            + " the cluster is empty. Use an account created with --read '' --write '', choose a"
-                            + " --prefix that this account may read, or add --overwrite to skip the check");
+                    "Cannot check that the cluster is empty, because this account can read only some keys."
+                            + " Nothing was written. Use an account created with --read '' --write '', choose a"
+                            + " --prefix that this account can read, or add --overwrite to skip the check");
         }
     }
 
@@ -172,7 +173,7 @@ public final class RestoreCommand extends ClientCommand {
     private static String coverage(ImportRun run, BackupReader backup, String scope) {
         String only = scope.isEmpty() ? "" : ", only keys" + Writing.under(scope);
         if (backup.isIncomplete()) {
-            return only + ", from a partial backup: keys may be missing";
+            return only + " (the backup is partial, so some keys may be missing)";
         }
         return scope.isEmpty() && run.ended() + run.existing() == 0 ? ", the entire backup" : only;
     }

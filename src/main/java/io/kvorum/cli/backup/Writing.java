@@ -29,7 +29,7 @@ public final class Writing {
     static String outcome(ImportRun run) {
         return keys(run.keys())
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
-                + (run.ended() == 0 ? "" : ", and skipped " + run.ended() + " that had expired");
+                + (run.ended() == 0 ? "" : ", skipped " + run.ended() + " that had expired");
     }
 
     /**

@@ -165,15 +165,17 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after losing a majority of the nodes that vote on them (the Paxos voters).",
-                "Run this only if every node outside the member list is stopped and will never restart with its data."
-                        + " If such a node does run, two conflicting conditional writes can both succeed."
+                "Make the current members the Paxos voters (the nodes that decide conditional writes). Use this to"
+                        + " resume conditional writes after a majority of the voters has been lost.",
+                "First make sure that all former members are stopped and will never be restarted with their old data."
+                        + " Otherwise, two conflicting conditional writes could both succeed."
             },
             exitCodeList = {
-                "0:the members are confirmed",
+                "0:the current members are the Paxos voters",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
-                "4:the members cannot be confirmed, for example because there are too few",
+                "4:the change was rejected, for example because the cluster has too few members or a former voter is"
+                        + " still running",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },
             footer = {"%nExamples:", "  kvorum cluster confirm", "  kvorum cluster confirm --wait"})

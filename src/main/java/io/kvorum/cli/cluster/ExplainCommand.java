@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
         name = "explain",
         description = "Show a key's replicas, what each holds, and whether they agree. Repairs nothing.",
         exitCodeList = {
-            "0:the key was explained, even if it has no value, or replicas differ or are down",
+            "0:the report was printed, even if it shows a missing key or a problem with the replicas",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             ExitStatusHelp.NO_ANSWER

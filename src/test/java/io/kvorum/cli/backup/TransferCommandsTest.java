@@ -277,13 +277,13 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", backup.toString(), "--overwrite")
                         .succeeded()
                         .out())
-                .isEqualTo("restored 0 keys, and skipped 1 that had expired\n");
+                .isEqualTo("restored 0 keys, skipped 1 that had expired\n");
         Path table = file("table", "id,until,value,TTL\nlock:nightly,2020-01-01T00:00:00Z,x,1\nb,, 2,1\n");
         String[] flags = {"--key-column=id", "--expires-column=until", "--ignore-column=TTL", "--spaces=trim"};
         assertThat(kvorum("import", table.toString(), flags[0], flags[1], flags[2], flags[3])
                         .succeeded()
                         .out())
-                .isEqualTo("imported 1 key, and skipped 1 that had expired\n");
+                .isEqualTo("imported 1 key, skipped 1 that had expired\n");
         assertThat(exported())
                 .isEqualTo(parsed("{\"key\":\"b\",\"value\":\"2\"}\n{\"key\":\"lock:nightly\",\"value\":\"today\"}"));
     }
@@ -359,7 +359,7 @@ class TransferCommandsTest {
         assertPartial(kvorum("restore", part.toString()));
         assertThat(exported()).isEmpty();
         assertThat(kvorum("restore", part.toString(), "--partial").succeeded().out())
-                .isEqualTo("restored 20 keys, from a partial backup: keys may be missing\n");
+                .isEqualTo("restored 20 keys (the backup is partial, so some keys may be missing)\n");
         assertThat(exported()).isEqualTo(parsed(lines(0, 20)));
         assertPartial(kvorum(new ByteArrayInputStream(Files.readAllBytes(part)), "restore", "-", "--overwrite"));
         kvorum("restore", whole, "--overwrite").succeeded();
