@@ -124,7 +124,7 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
-        cluster.whenPartial(() -> console().tell("warning: exporting only the keys that this account can read"));
+        cluster.whenPartial(() -> console().tell("warning: only the keys that this account can read are exported"));
         // How many came before, a resumed export does not know.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");
