@@ -9,7 +9,7 @@ import java.util.Map;
 /** The lines of {@code cluster status} about the layout. */
 final class LayoutNotes {
     private static final List<Map.Entry<String, List<String>>> REQUESTS = List.of(
-            Map.entry("read", List.of("reads", "lists")),
+            Map.entry("read", List.of("reads", "listings")),
             Map.entry("write", List.of("writes")),
             Map.entry("conditional", List.of("conditional writes")));
 
@@ -54,11 +54,11 @@ final class LayoutNotes {
     private static String failures(JsonObject tolerance) {
         int nodes = tolerance.getInteger("nodes");
         if (nodes == 0) {
-            return "no further failure";
+            return "no further failures";
         }
         Boolean zone = tolerance.getBoolean("zone");
-        return "the failure of any " + (nodes == 1 ? "one more node" : nodes + " more nodes")
-                + (zone == null ? "" : zone ? ", or of any one zone" : ", but not necessarily of a whole zone");
+        return (nodes == 1 ? "one more node failure" : nodes + " more node failures")
+                + (zone == null ? "" : zone ? ", or the loss of one zone" : ", but not necessarily the loss of a zone");
     }
 
     private static String subject(List<String> requests) {

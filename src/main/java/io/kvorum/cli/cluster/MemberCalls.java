@@ -136,7 +136,7 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but its progress on " + member.getString("id") + " cannot be checked: "
+                        "The change was made, but its progress on " + member.getString("id") + " cannot be checked. "
                                 + failure.detail());
             }
         }

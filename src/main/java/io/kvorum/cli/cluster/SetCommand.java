@@ -31,8 +31,9 @@ import picocli.CommandLine.Option;
         name = "set",
         description = {
             "Change N, W, R, zones or members without downtime.",
-            "The nodes copy keys to their new replicas, then switch to the new layout. All nodes must be up. Safe to"
-                    + " repeat. With --wait, retries until all nodes are up and new nodes have asked to join."
+            "The nodes copy keys to their new replicas, then switch to the new layout. The command is safe"
+                    + " to repeat. It fails if a node is down or a new node has not been started with --join; with"
+                    + " --wait, it keeps retrying instead."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -73,22 +74,22 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--members",
             paramLabel = "ID,ID",
-            description = "The complete new member list; other members are removed. A node that has left"
-                    + " rejoins without its old keys.")
+            description = "The complete new member list. Members not listed are removed. If you add a former member"
+                    + " back, it rejoins without its old keys.")
     private String members;
 
     @Option(
             names = "--keep",
             paramLabel = "ID,ID",
-            description = "Like --members, but never adds nodes. Ignores ids that are neither members nor joining.")
+            description = "Like --members, but only removes nodes. IDs that are not in the cluster are ignored.")
     private String keep;
 
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "For deployment tools: a file listing the deployed nodes as id=host:port,id=host:port. If"
-                    + " --keep includes all of them, the command succeeds without contacting the cluster. A missing"
-                    + " file counts as empty if its directory exists.")
+            description = "File listing the currently deployed nodes (id=host:port,...), for use in deployment scripts."
+                    + " If --keep includes all of them, there is nothing to remove, so the cluster is not contacted."
+                    + " A missing file means that no nodes are deployed yet; its directory must exist.")
     private String peersFile;
 
     @Option(

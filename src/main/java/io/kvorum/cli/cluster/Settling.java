@@ -99,8 +99,8 @@ final class Settling {
     String conclusion(String safe) {
         return hindrances.isEmpty()
                 ? "all members have received their keys; " + safe
-                : "all members have received their keys, but conditional writes are blocked. If you use them, keep"
-                        + " all nodes running, including any that have left the cluster. "
+                : "all members have received their keys, but conditional writes are blocked and may need"
+                        + " former members to stay up. "
                         + String.join(" ", hindrances);
     }
 

@@ -131,8 +131,7 @@ public final class StatusCommand extends ClientCommand {
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         return silence != null && silence.contains("set the clocks")
-                ? "It differs so much from the queried node's clock that the two nodes reject each other's signed"
-                        + " requests."
+                ? "It is so far off that this node and the node you queried reject each other's requests."
                 : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 

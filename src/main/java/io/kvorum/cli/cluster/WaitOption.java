@@ -27,8 +27,8 @@ public final class WaitOption {
             names = "--wait-seconds",
             paramLabel = "TIME",
             description =
-                    "Maximum time to wait before exiting with status 5, such as 90 (seconds), 5m or 1h30m (default "
-                            + DEFAULT_SECONDS + ").")
+                    "Timeout for --wait, in seconds or as a duration such as 5m or 1h30m (default " + DEFAULT_SECONDS
+                            + "). On timeout, the command exits with status 5.")
     private String seconds;
 
     /** To be called before anything is changed. */

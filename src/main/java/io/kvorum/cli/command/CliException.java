@@ -25,8 +25,8 @@ public final class CliException extends RuntimeException {
         return new CliException(
                 Exit.NOT_FOUND,
                 "incomplete",
-                what + ". Too few replicas responded when some keys were read, so the data may be missing keys, or"
-                        + " contain stale values or deleted keys");
+                what + ". Too few replicas responded when the data was read, so some keys may be missing or stale, and"
+                        + " deleted keys may be included");
     }
 
     public int exitStatus() {

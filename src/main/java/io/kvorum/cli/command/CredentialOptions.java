@@ -30,8 +30,8 @@ public final class CredentialOptions {
     @Option(
             names = "--cert-key",
             paramLabel = "FILE",
-            description = "PEM file with the client's private key (env KVORUM_KEY). When --cert is given, --key is an"
-                    + " alias for this option.")
+            description = "PEM file with the client's private key (env KVORUM_KEY). If you use --cert, you can also"
+                    + " write this option as --key, as in curl.")
     private String key;
 
     @Option(

@@ -8,8 +8,9 @@ public final class ExitStatusHelp {
     public static final String NO_READ_QUORUM =
             "5:no node was reachable, or too few replicas responded in time; try again";
     public static final String NO_WRITE_QUORUM =
-            "5:the cluster is unavailable. The write may have been applied if the error code is \"outcome_unknown\""
-                    + " or \"internal\", or if only an HTTP status is shown. Otherwise nothing was written, and it is safe to retry";
+            "5:the cluster is unavailable. If the error code is \"outcome_unknown\", \"internal\" or an HTTP status such"
+                    + " as \"status 502\", the write may have been applied. With any other code, nothing was written and"
+                    + " it is safe to retry";
     public static final String CHANGE_UNFINISHED =
             "5:the cluster is unavailable, or the outcome is unknown. The error code \"still_waiting\" means that the"
                     + " change was accepted, but the command timed out waiting for it to complete";

@@ -62,7 +62,7 @@ public final class Failures {
             return sentence + CredentialOptions.HOW_TO_PASS;
         }
         return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
-                ? sentence + "Connect with --server https://HOST:PORT and --cacert FILE"
+                ? sentence + "If the node's certificate is from a private CA, also pass --cacert FILE"
                 : failure.detail();
     }
 

@@ -64,7 +64,8 @@ public final class DeleteCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "Delete the versions seen by an earlier request. Use the \"context\" field of its response.")
+            description = "Delete only the versions returned by an earlier read. TOKEN is the \"context\" field in"
+                    + " the output of \"kvorum get -o json\".")
     private String context;
 
     @Option(
@@ -147,7 +148,7 @@ public final class DeleteCommand extends ClientCommand {
                 KeyPages.each(session, client, list, page -> {
                     deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
                     if (page.partial() && page.next() == null) {
-                        console().tell("warning: keys that this account has no permission to read were not deleted");
+                        console().tell("warning: some keys may remain, because this account cannot read all keys");
                     }
                 });
             }

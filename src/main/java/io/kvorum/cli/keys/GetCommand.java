@@ -79,7 +79,7 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "If the key does not exist, wait up to this long for it to be created, such as 90s or 10m.")
+            description = "If the key does not exist, wait up to TIME (such as 90s or 10m) for it to be created.")
     private String wait;
 
     @Option(

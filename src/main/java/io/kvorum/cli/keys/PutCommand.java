@@ -79,7 +79,8 @@ public final class PutCommand extends ClientCommand {
     @Option(
             names = "--context",
             paramLabel = "TOKEN",
-            description = "Replace the versions seen by an earlier request. Use the \"context\" field of its response.")
+            description = "Overwrite the versions returned by an earlier read. TOKEN is the \"context\" field in the"
+                    + " output of \"kvorum get -o json\".")
     private String context;
 
     @Option(

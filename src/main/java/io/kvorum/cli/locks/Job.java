@@ -94,11 +94,11 @@ final class Job implements AutoCloseable {
         for (supervise(abort); !isOver(); supervise(abort)) {
             if (!told && endingSinceNanos == null && millisSince(startNanos) >= IDLE_POLL_MILLIS) {
                 told = true;
-                tell.accept("Holding the lock until the processes that the command left running have exited (PID "
+                tell.accept("Waiting for the command's background processes (PID "
                         + tree.leaders().stream()
                                 .map(process -> Long.toString(process.pid()))
                                 .collect(Collectors.joining(", "))
-                        + "). To let a process outlive the lock, start it with setsid or nohup");
+                        + ") to exit before releasing the lock. To avoid this wait, start them with setsid or nohup");
             }
             pause(told && endingSinceNanos == null ? IDLE_POLL_MILLIS : ENDING_POLL_MILLIS);
         }

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
             "0:the command was skipped because another client held the lock (only with --skip-if-held)",
             "1:the lock was lost and the command was terminated, or the node rejected the request",
             "2:invalid usage",
-            "4:timed out while another client held the lock",
-            "5:timed out while the cluster was unavailable",
+            "4:the lock is held by another client and was not released in time",
+            "5:the cluster is unavailable and did not recover in time",
             "127:the command could not be started",
             "128+N:signal N interrupted the wait or the command"
         },
@@ -284,7 +284,7 @@ public final class LockCommand extends ClientCommand {
         } catch (KvClientException e) {
             if (held) {
                 console()
-                        .tell("Could not release the lock, so it may stay held until its lease expires: " + e.detail());
+                        .tell("Could not release the lock, so it may stay held until its lease expires. " + e.detail());
             }
         }
     }

@@ -86,9 +86,9 @@ public final class NodeLauncher implements ServerLauncher {
         if (!config.http().listens()) {
             throw new ConfigException(List.of(new ConfigError(
                     "http.port",
-                    "the configuration",
+                    "invalid configuration",
                     Integer.toString(HttpConfig.NO_PORT),
-                    "between 0 and 65535; only an embedded node can run without a port")));
+                    "between 0 and 65535; only an embedded node can use -1 to disable HTTP")));
         }
     }
 

@@ -181,8 +181,8 @@ class ClusterCommandsTest extends CliTest {
                         "Layout: n=3 w=3 r=2, zones on, 2 members.",
                         "Change: about to move.",
                         "It does not fit.",
-                        "Reads, lists and conditional writes can tolerate the failure of any one more node, or of any one zone.",
-                        "Writes can tolerate no further failure.",
+                        "Reads, listings and conditional writes can tolerate one more node failure, or the loss of one zone.",
+                        "Writes can tolerate no further failures.",
                         "",
                         "Warning: Mind the zones.");
     }
@@ -250,7 +250,7 @@ class ClusterCommandsTest extends CliTest {
                 .put("detail", "Its signature is 7200 s from this node's time: set the clocks of both nodes");
         node.route("GET /cluster/status", 200, status);
 
-        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock on node-two. It differs");
+        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock on node-two. It is so far off");
     }
 
     @Test

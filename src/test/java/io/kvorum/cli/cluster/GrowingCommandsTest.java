@@ -28,7 +28,7 @@ class GrowingCommandsTest extends CliTest {
             Map<String, String> first = Map.of("KVORUM_SERVER", nodes.address("node1"));
 
             Futures.await(nodes.joining("node2", "node1"));
-            awaitStatus(first, "node2  joining", "1 copy; start one more node", "can tolerate no further failure");
+            awaitStatus(first, "node2  joining", "1 copy; start one more node", "can tolerate no further failures");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 1", "kvorum_nodes_joining 1");
             assertThat(run(first, "cluster", "set", "--members", "node1,node2")
@@ -39,7 +39,7 @@ class GrowingCommandsTest extends CliTest {
             nodes.join("node3", "node1");
             awaitStatus(
                     first,
-                    "3 members.\nReads, lists, writes and conditional writes can tolerate the failure of any one more node.");
+                    "3 members.\nReads, listings, writes and conditional writes can tolerate one more node failure.");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 0", "kvorum_nodes_joining 0");
         }

@@ -180,7 +180,7 @@ class LockCommandTest extends CliTest {
         try {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
-                    .until(() -> ended.isDone() || err.toString(UTF_8).contains("left running"));
+                    .until(() -> ended.isDone() || err.toString(UTF_8).contains("background processes"));
             assertThat(isTaken("k")).isTrue();
             Files.writeString(Path.of(file() + ".go"), "");
             assertThat(ended.get(1, TimeUnit.MINUTES)).isEqualTo(7);
