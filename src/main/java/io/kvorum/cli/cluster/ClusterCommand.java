@@ -186,7 +186,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            change(client -> client.confirm(), "the members are confirmed");
+            change(client -> client.confirm(), "conditional writes can resume");
         }
     }
 
