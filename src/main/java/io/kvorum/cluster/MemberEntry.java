@@ -86,8 +86,11 @@ public record MemberEntry(
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {
-            throw new IllegalArgumentException(
-                    "A member's attribute epoch must be at least 1, or 0 if the member has no attributes");
+            throw new IllegalArgumentException(member.id()
+                    + (attributes.isEmpty()
+                            ? " has no attributes, so its attribute epoch must be 0"
+                            : " has attributes, so its attribute epoch must be at least 1")
+                    + ", got " + describedAt);
         }
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

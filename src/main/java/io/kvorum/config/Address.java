@@ -37,7 +37,7 @@ public record Address(String host, int port) {
             throw new IllegalArgumentException(ConfigType.show(host) + " is not a host name or an IP address");
         }
         if (port < 0 || port > 65535) {
-            throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
+            throw new IllegalArgumentException("port " + port + (port < 0 ? " is negative" : " is greater than 65535"));
         }
     }
 

@@ -54,7 +54,7 @@ final class AddressType extends ConfigType<String> {
             }
             complaint.add(suffix, show(text), RANGE);
         } catch (IllegalArgumentException e) {
-            complaint.add(suffix, show(text) + " (" + e.getMessage() + ")", RANGE);
+            complaint.add(suffix, show(text) + " (" + e.getMessage() + ")", "host:port");
         }
         return null;
     }

@@ -61,8 +61,8 @@ public record ClusterConfig(
             "cluster.founders",
             new ChoiceType<>(Founders.class),
             Founders.MAJORITY,
-            "How many nodes in cluster.peers must be online to form a new cluster. Use \"all\" if you add nodes to that"
-                    + " list later; otherwise they could form a second cluster during an outage.");
+            "How many nodes in cluster.peers must be online to form a new cluster. Use \"all\" if the list may grow, so"
+                    + " that new nodes cannot form a second cluster during an outage.");
 
     public ClusterConfig {
         Objects.requireNonNull(name, "name");

@@ -15,9 +15,13 @@ public record ConfigError(String path, String source, String found, String expec
     static final String MISSING = "nothing";
     static final String UNKNOWN_KEY = "an unknown key";
     static final String UNKNOWN_SETTING = "an unknown setting";
+    static final String UNKNOWN_VARIABLE = "unknown variable";
     static final String DUPLICATE_KEY = "a duplicate key";
     static final String TOO_MANY = "stopped after " + ConfigLoader.MAX_ERRORS + " errors";
     static final String DEFAULT_SOURCE = "default";
+
+    /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
+    static final String HAS = "has ";
 
     public ConfigError {
         Objects.requireNonNull(path, "path");
@@ -36,9 +40,13 @@ public record ConfigError(String path, String source, String found, String expec
         int end = expected.indexOf("; ");
         String wanted = end < 0 ? expected : expected.substring(0, end);
         String hint = expected.substring(wanted.length());
+        if (found.startsWith(HAS)) {
+            return path + " " + got + "; expected " + expected;
+        }
         return switch (found) {
             case MISSING -> path + " is missing (expected " + wanted + ")" + hint;
             case UNKNOWN_KEY, UNKNOWN_SETTING -> "unknown setting " + path + " (expected " + wanted + ")" + hint;
+            case UNKNOWN_VARIABLE -> "unknown setting" + hint;
             case DUPLICATE_KEY -> path + " is set more than once";
             case TOO_MANY -> found + hint;
             default ->

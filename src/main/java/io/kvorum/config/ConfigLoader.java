@@ -227,7 +227,7 @@ public final class ConfigLoader {
         String expected = ENV_PREFIX + " followed by the name of a setting"
                 + (near.isEmpty() ? "; unset" : near + " Unset")
                 + " the variable if it is not meant for the node";
-        errors.add(new ConfigError("", source, "unknown variable", expected));
+        errors.add(new ConfigError("", source, ConfigError.UNKNOWN_VARIABLE, expected));
     }
 
     private void readFlags(Map<String, String> flags) {

@@ -24,7 +24,7 @@ final class ConfigRules {
                     1,
                     "pending requests would otherwise be cut off"),
             atLeast(LimitsConfig.URI, 3, LimitsConfig.KEY, 512, "percent-encoding can triple a key's length"),
-            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "a batch must fit the largest record"),
+            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "a batch must hold the largest value after escaping"),
             atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a log segment must hold a full batch"),
             new Rule(
                     ConfigRules::outlivesWhatIsUnderWay,
@@ -157,8 +157,9 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String expected = "another member's id; this node is " + own + by(settings, NodeConfig.ID)
-                        + ", and can be listed only with its own address (http.advertised)";
+                String expected = "unique; this node is also named " + own + by(settings, NodeConfig.ID)
+                        + " but has a different address. If the entry refers to this node, make its address match"
+                        + " http.advertised";
                 errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);

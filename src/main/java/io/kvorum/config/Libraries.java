@@ -22,20 +22,20 @@ public final class Libraries {
 
     /** Throws an {@code IllegalStateException} when a library is too old for the client. */
     public static void requireForClient() {
-        require("the client", "kvorum-client");
+        require("create the client", "kvorum-client");
     }
 
     /** Throws an {@code IllegalStateException} when a library is too old for a node. */
     public static void requireForNode() {
-        require("a node", "kvorum-embedded");
+        require("start the node", "kvorum-embedded");
     }
 
-    private static void require(String part, String artifact) {
+    private static void require(String action, String artifact) {
         if (!LACKING.isEmpty()) {
-            throw new IllegalStateException("To run " + part + ", io.kvorum:kvorum needs "
-                    + String.join(" and ", LACKING)
-                    + ", which this application does not provide. Depend on io.kvorum:" + artifact
-                    + " instead, which does not conflict with other libraries.");
+            throw new IllegalStateException("Cannot " + action
+                    + ": the classpath has incompatible library versions. io.kvorum:kvorum requires "
+                    + String.join(" and ", LACKING) + ". To avoid the conflict, depend on io.kvorum:" + artifact
+                    + " instead.");
         }
     }
 
@@ -48,7 +48,7 @@ public final class Libraries {
         if (!holds(() -> ThreadAwareExecutor.class.isAssignableFrom(EventExecutor.class))) {
             lacking.add("Netty 4.2");
         } else if (!holds(() -> HttpHeaders.ACCEPT != null)) {
-            lacking.add("a Netty version that matches its Vert.x");
+            lacking.add("matching versions of Netty and Vert.x");
         }
         if (!holds(() -> PackageVersion.VERSION.getMinorVersion() >= OLDEST_JACKSON_MINOR)) {
             lacking.add("Jackson 2." + OLDEST_JACKSON_MINOR + " or newer");

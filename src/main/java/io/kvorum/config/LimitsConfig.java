@@ -100,11 +100,11 @@ public record LimitsConfig(
             268_435_456,
             8192,
             1_099_511_627_776L,
-            "Memory limit for tracking watched keys (about 450 bytes each), capped at 1/16 of the heap. Buffering"
-                    + " recent changes adds up to 50%.");
+            "Memory limit for tracking watched keys (about 450 bytes each), capped at 1/16 of the heap. The change"
+                    + " buffer may use 50% more.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
-            "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per replication or disk write batch.");
+            "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
 
     static final ConfigField<Long> BATCH = ConfigField.integer(
             "limits.batchBytes",
@@ -112,8 +112,8 @@ public record LimitsConfig(
             8_388_608,
             8192,
             536_870_912,
-            "Maximum size of a client, replication or disk write batch. At least 8 x"
-                    + " limits.valueBytes, because escaping can grow a value sixfold.");
+            "Maximum size of a batch (client requests, replication, disk writes). At least 8 x"
+                    + " limits.valueBytes, to allow for escaping.");
 
     static final ConfigField<Long> HINTS = ConfigField.integer(
             "limits.hintRecords",

@@ -71,8 +71,8 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether a forwarded write without a write id is retried on another replica if the first stops"
-                    + " responding.");
+            "Whether to retry a forwarded write elsewhere when a replica stops responding. Affects only writes"
+                    + " without ids.");
 
     /** With an n that is meant as it stands. */
     public QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutMs, long peerTimeoutMs) {

@@ -22,7 +22,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
     private static final String LIMITS =
-            "a size such as 1048576 or \"512MiB\", or a percentage between \"0%\" and \"100%\"";
+            "a size in bytes, KiB, MiB, GiB or TiB (such as 2GiB), or a percentage (such as 40%)";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {
@@ -43,7 +43,8 @@ final class QuotasType extends ConfigType<List<Quota>> {
         List<Quota> quotas = new ArrayList<>();
         String[] items = text.isEmpty() ? new String[0] : text.split(",", -1);
         if (items.length > MOST || !Arrays.stream(items).allMatch(item -> item.contains("="))) {
-            complaint.add("", show(text), "a list of at most " + MOST + " quotas, such as cache:=40%,logs/=2GiB");
+            String count = items.length > MOST ? "at most " + MOST + " " : "";
+            complaint.add("", show(text), "a list of " + count + "prefix=limit pairs, such as logs/=2GiB,cache/=40%");
             return quotas;
         }
         for (String item : items) {
@@ -56,7 +57,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static void add(String prefix, String limit, List<Quota> quotas, Complaint complaint) {
         Matcher parts = LIMIT.matcher(limit);
         if (!parts.matches()) {
-            complaint.add("", show(limit) + " for the prefix " + show(prefix), LIMITS);
+            complaint.add("", invalidLimit(show(limit), prefix), LIMITS);
             return;
         }
         String unit = Objects.requireNonNullElse(parts.group(2), "");
@@ -80,14 +81,18 @@ final class QuotasType extends ConfigType<List<Quota>> {
             String prefix = quota.prefix();
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)
                     || prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
-                String expected = "limited to prefixes of at most " + LimitsConfig.LONGEST_KEY + " bytes of UTF-8";
-                complaint.add("", show(prefix), expected);
+                String expected = "at most " + LimitsConfig.LONGEST_KEY + " bytes of UTF-8";
+                complaint.add("", ConfigError.HAS + "an invalid prefix " + show(prefix), expected);
             } else if (!seen.add(prefix)) {
-                complaint.add("", "two quotas for the prefix " + show(prefix), "limited to one quota per prefix");
+                complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "only one");
             } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MOST_BYTES)) {
-                complaint.add("", limit(quota) + " for the prefix " + show(prefix), "at most 100% or 1024TiB");
+                complaint.add("", invalidLimit(limit(quota), prefix), "at most 100% or 1024TiB");
             }
         }
+    }
+
+    private static String invalidLimit(Object limit, String prefix) {
+        return ConfigError.HAS + "an invalid limit " + limit + " for the prefix " + show(prefix);
     }
 
     private static Object limit(Quota quota) {
@@ -113,7 +118,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
 
     @Override
     String expected() {
-        return "an object like {\"cache:\": \"40%\", \"logs/\": \"2GiB\"}, with at most " + MOST + " prefixes";
+        return "an object like {\"cache/\": \"40%\", \"logs/\": \"2GiB\"}, with at most " + MOST + " prefixes";
     }
 
     @Override

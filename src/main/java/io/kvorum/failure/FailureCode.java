@@ -55,7 +55,7 @@ public enum FailureCode {
     NOT_READY(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "The node is starting or stopping"),
     WRONG_NODE(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "The request reached the wrong node"),
     DEADLINE_EXPIRED(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "The request timed out before processing began"),
-    ID_TOO_OLD(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "The write's id or timestamp is too old"),
+    ID_TOO_OLD(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "The write is too old to apply safely"),
     UNAVAILABLE(503, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "No node could be reached"),
     OUTCOME_UNKNOWN(504, Exit.UNAVAILABLE, Outcome.UNKNOWN, "The write may or may not have been applied"),
     DISK_FULL(507, Exit.UNAVAILABLE, Outcome.NOT_APPLIED, "Not enough disk space for the write"),

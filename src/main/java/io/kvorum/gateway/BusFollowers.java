@@ -77,7 +77,7 @@ final class BusFollowers {
         if (name == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The field \"" + FOLLOWER + "\" is missing; use the value from the reply to the watch request");
+                    "The field \"" + FOLLOWER + "\" (the watch id) is missing; copy it from the reply that started the watch");
         }
         return name;
     }

@@ -74,7 +74,7 @@ class AddressTest {
         assertThatThrownBy(() -> Address.parse("localhost")).hasMessage("the port is missing");
         assertThatThrownBy(() -> Address.parse("::1:80")).hasMessageContaining("needs brackets");
         assertThatThrownBy(() -> Address.parse("https://a:80")).hasMessageContaining("remove the scheme");
-        assertThatThrownBy(() -> Address.parse("a:70000")).hasMessage("port 70000 is not between 0 and 65535");
+        assertThatThrownBy(() -> Address.parse("a:70000")).hasMessage("port 70000 is greater than 65535");
         assertThatThrownBy(() -> Address.parse("a b:1")).hasMessageContaining("\"a b\" is not a host");
     }
 

@@ -108,7 +108,7 @@ public final class Authenticator {
         }
         throw TokenFault.INVALID.refusal(
                 need,
-                "Unknown token. Check that the token is complete and that every node has the current accounts file");
+                "Unknown token. Check that the token is not truncated and that every node has the current accounts file");
     }
 
     private Caller valid(Account account, Caller.Kind kind, Need need) {

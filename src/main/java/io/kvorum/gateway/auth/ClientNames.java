@@ -32,8 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for certificate common name {} was deleted. If its certificate allows serverAuth, this node could"
-                        + " mistake that client for a new node after a restart. Restore the account and revoke it instead of deleting it",
+                "The account for the client certificate CN={} was deleted. After a restart, this node may accept the"
+                        + " certificate as a node certificate if it has the serverAuth key usage. To prevent this,"
+                        + " restore the account and revoke it instead",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

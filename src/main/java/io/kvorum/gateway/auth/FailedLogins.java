@@ -33,7 +33,8 @@ public final class FailedLogins {
     public Penalty add(String address, KvorumException refusal) {
         int count = strikes.add(source(address));
         return new Penalty(
-                count < MOST ? refusal : tooMany(refusal.getMessage()), Math.max(0, count - FREE) * STEP_MILLIS);
+                count < MOST ? refusal : tooMany("Latest failure: " + refusal.getMessage()),
+                Math.max(0, count - FREE) * STEP_MILLIS);
     }
 
     static KvorumException tooMany(String why) {

@@ -30,7 +30,8 @@ public enum TokenFault {
         KvorumException plain = need.unauthenticated(why);
         Map<String, Object> facts = new HashMap<>(plain.facts());
         facts.put(MEMBER, word());
-        return new KvorumException(plain.code(), plain.getMessage(), facts);
+        // The token is at fault, so naming the permission would point at the wrong cause. The facts still have it.
+        return new KvorumException(plain.code(), need.isForNodesOnly() ? plain.getMessage() : why, facts);
     }
 
     private String word() {

@@ -34,9 +34,9 @@ class QuotaSettingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cache                 | such as cache:=40%
+            cache                 | a list of prefix=limit pairs
             a=2GB                 | "2GB" for the prefix "a"
-            a=-1                  | a size such as
+            a=-1                  | a size in bytes
             a=101%                | at most 100%
             a=9999999999999999TiB | 1024TiB
             a=1,a=2               | two quotas for the prefix "a"
