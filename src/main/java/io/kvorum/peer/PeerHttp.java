@@ -41,6 +41,9 @@ final class PeerHttp {
     private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
             FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
 
+    /** Ends the message for an error reply that has no problem document. */
+    static final String NO_DETAILS = " response, possibly from a proxy";
+
     private static final String VERSION = BuildVersion.read();
 
     private final Wire wire;
@@ -114,8 +117,7 @@ final class PeerHttp {
                         timeoutMillis))
                 .compose(reply -> {
                     if (isTurnedAway(reply)) {
-                        return Future.failedFuture(new ConnectException("it denied access to this node. "
-                                + problem(reply).getMessage()));
+                        return Future.failedFuture(new ConnectException("it " + denial(reply)));
                     }
                     // What a node of another cluster says of itself is no news of this one.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
@@ -174,6 +176,14 @@ final class PeerHttp {
         return reply.status() / 100 == 4 && AT_THE_DOOR.contains(problem(reply).code());
     }
 
+    /** Why the other node did not let this one in, as the rest of a sentence whose subject is the other node. */
+    static String denial(Wire.Reply reply) {
+        KvorumException problem = problem(reply);
+        return problem.code() == FailureCode.TLS_REQUIRED
+                ? "requires TLS (tls.mode=required), but this node connected without TLS. Enable TLS on this node"
+                : "denied access to this node. " + problem.getMessage();
+    }
+
     static KvorumException problem(Wire.Reply response) {
         try {
             JsonObject problem = new JsonObject(response.body());
@@ -183,8 +193,7 @@ final class PeerHttp {
                     code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
         } catch (RuntimeException notAProblem) {
             return new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN,
-                    "The peer returned HTTP " + response.status() + " without a problem+json body");
+                    FailureCode.OUTCOME_UNKNOWN, "Unexpected HTTP " + response.status() + NO_DETAILS);
         }
     }
 

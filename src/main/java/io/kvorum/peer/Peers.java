@@ -262,7 +262,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onFailure(failure -> LOG.info(
-                        "Could not send the member list (epoch {}) to {}, which will receive it with the next request. {}",
+                        "Could not send the member list (epoch {}) to {}, but the next request will deliver it. {}",
                         current.epoch(),
                         node,
                         failure.getMessage()))
@@ -278,8 +278,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
             return Future.succeededFuture();
         }
         return learnFrom(address)
-                .recover(failure ->
-                        Future.failedFuture(PeerHttp.explained("The requesting node at " + address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.explained(
+                        "A peer tried to connect back to fetch the member list, but " + address, failure)))
                 .mapEmpty();
     }
 

@@ -86,11 +86,7 @@ public final class Scout {
 
     private Sighting sighting(String address, Wire.Reply reply) {
         if (PeerHttp.isTurnedAway(reply)) {
-            return Sighting.unanswered(
-                    address,
-                    State.UNKNOWN,
-                    "The node at " + address + " denied access to this node. "
-                            + PeerHttp.problem(reply).getMessage());
+            return Sighting.unanswered(address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denial(reply));
         }
         String node = reply.header(InternalHeaders.NODE);
         if (node == null) {

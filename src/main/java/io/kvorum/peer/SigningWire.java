@@ -59,10 +59,13 @@ public final class SigningWire implements Wire {
         if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
             return Future.succeededFuture(reply);
         }
-        String said = reply.status() / 100 == 2
-                ? ""
-                : " The discarded reply said: "
-                        + PeerHttp.problem(reply).getMessage().replaceAll("[^ -~]", "?");
+        String error = reply.status() / 100 == 2 ? "" : PeerHttp.problem(reply).getMessage();
+        if (error.endsWith(PeerHttp.NO_DETAILS)) {
+            return Future.failedFuture(new IOException("received an unsigned HTTP " + reply.status()
+                    + PeerHttp.NO_DETAILS
+                    + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
+        }
+        String said = error.isEmpty() ? "" : " The discarded reply said: " + error.replaceAll("[^ -~]", "?");
         return Future.failedFuture(new IOException(
                 "a reply was discarded because it is not signed with this node's cluster secret. The secret in"
                         + " access.clusterSecretFile must be the same on both nodes."

@@ -139,7 +139,7 @@ public final class VoteCodec {
                 written.siblings().size() == 1
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
-                "a proposed record must contain exactly one version, written by a Paxos round at the promised timestamp");
+                "a proposed record must have exactly one version, which must be a Paxos write whose timestamp matches the promise");
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null

@@ -116,8 +116,8 @@ final class Acquisition {
             Lease lease = new Lease(loop, key, options, written, sentNanos);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
-                        "The lock was not acquired, because its lease expired before the node responded. Increase the"
-                                + " lease or margin in LockOptions"));
+                        "Could not acquire the lock: the node took longer to respond than the lease lasts. Increase"
+                                + " LockOptions.lease()"));
             }
             lease.keep();
             return Future.succeededFuture(lease);

@@ -8,6 +8,10 @@ public final class LockHeldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     LockHeldException(String name, String holder) {
-        super("The lock \"" + name + "\" is held by " + holder, null, false, false);
+        this("The lock \"" + name + "\" is held by " + holder);
+    }
+
+    LockHeldException(String message) {
+        super(message, null, false, false);
     }
 }

@@ -54,23 +54,26 @@ final class LockKey {
     /** Writes the key if it still is as it was read. Fails with {@link LockHeldException} when somebody else has it. */
     Future<PutResult> take(GetResult read) {
         if (read.found() && !isOurs(read)) {
-            return held(describeHolder(read));
+            return held(describeState(read));
         }
         PutOptions condition = read.found() ? PutOptions.DEFAULT.ifMatch(read.etag()) : PutOptions.DEFAULT.ifAbsent();
         return write(ours(false), condition.ttl(ttl(options.lease(), options.atLeast())))
                 .recover(failure -> failure instanceof ConditionFailedException
-                        ? held("another caller that has just acquired it")
+                        ? held("was just acquired by another client")
                         : Future.failedFuture(failure));
     }
 
-    private String describeHolder(GetResult read) {
+    private String describeState(GetResult read) {
         JsonObject document = document(read);
-        String holder = document.getString(
-                "holder", "another user of the key \"" + key + "\", which has a value that is not a lock");
+        if (!document.containsKey("holder")) {
+            return "cannot be acquired because the key \"" + key
+                    + "\" contains a value that is not a lock. Delete the key or use another lock name";
+        }
+        String held = "is held by " + document.getString("holder");
         return document.containsKey("released") && read.expires() != null
-                ? holder + ", which has finished but set a minimum hold time that lasts until "
+                ? held + ", which has finished but set a minimum hold time that lasts until "
                         + read.expires().truncatedTo(ChronoUnit.SECONDS)
-                : holder;
+                : held;
     }
 
     /** @param kept what is left of {@link LockOptions#atLeast()} */
@@ -138,7 +141,7 @@ final class LockKey {
                 : new JsonObject();
     }
 
-    private <T> Future<T> held(String holder) {
-        return Future.failedFuture(new LockHeldException(name, holder));
+    private <T> Future<T> held(String state) {
+        return Future.failedFuture(new LockHeldException("The lock \"" + name + "\" " + state));
     }
 }

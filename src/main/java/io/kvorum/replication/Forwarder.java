@@ -173,7 +173,7 @@ public final class Forwarder {
                     inDoubt
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "A replica may have applied the write, and retrying it failed. " + why.getMessage())
+                                    "An earlier attempt may have applied the write. The retry failed: " + why.getMessage())
                             : why);
         }
 

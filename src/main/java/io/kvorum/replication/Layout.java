@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  */
 public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
     public Layout {
-        Invariant.check(ring.placement().n() == spec.n(), "a ring with the N of the quorums", ring.placement());
+        Invariant.check(
+                ring.placement().n() == spec.n(),
+                "the ring's replication factor to equal quorum.n",
+                () -> ring.placement().n() + " and " + spec.n());
     }
 
     /** Of a cluster that has never moved. */

@@ -34,7 +34,7 @@ final class PageTurns {
                 : ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
                     pages.forget(turn);
                     answer.fail(new KvorumException(
-                            FailureCode.OVERLOADED, "Timed out waiting for memory that other list requests are using"));
+                            FailureCode.OVERLOADED, "Timed out waiting for other list requests to free memory"));
                 });
         turn.come().onSuccess(taken -> {
             alarm.cancel();

@@ -113,7 +113,7 @@ final class PlainRepeat {
     private static KvorumException noMajority(WriteTally tally) {
         return new KvorumException(
                 FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                "Retrying a write needs a majority of the key's replicas (" + String.join(", ", tally.replicas())
+                "A retried write requires a majority of the key's replicas (" + String.join(", ", tally.replicas())
                         + "), but "
                         + (tally.ackedBy().isEmpty() ? "none" : "only " + String.join(", ", tally.ackedBy()))
                         + " responded");

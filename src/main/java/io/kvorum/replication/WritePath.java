@@ -79,7 +79,7 @@ final class WritePath {
         if (aheadMillis > Math.min(Attempt.MOST_AHEAD_MILLIS, ports.millisUntil(request.deadlineNanos()))) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "The timestamp in the write's id or retry window is " + aheadMillis
+                    "The client's timestamp for this write is " + aheadMillis
                             + " ms ahead of the cluster's clock. Synchronize the client's clock (check NTP), or use the time in the "
                             + Attempt.TIME_HEADER + " response header",
                     Map.of("aheadMillis", aheadMillis, "limitMillis", Attempt.MOST_AHEAD_MILLIS));

@@ -71,7 +71,7 @@ final class StartingTopology {
         try {
             return topology.move(moving);
         } catch (KvorumException conflict) {
-            LOG.warn("Ignoring the configured addresses {}: {}", moving, conflict.getMessage());
+            LOG.warn("Cannot update the member addresses to {}. {}", moving, conflict.getMessage());
             return topology;
         }
     }
@@ -80,7 +80,7 @@ final class StartingTopology {
         for (Member other : topology.nodes()) {
             if (other.address().equals(member.address())
                     && moving.stream().noneMatch(moved -> moved.id().equals(other.id()))) {
-                LOG.warn("Ignoring the configured address of {}: member {} already uses it", member, other.id());
+                LOG.warn("Ignoring the configured peer {}: member {} already uses that address", member, other.id());
                 return true;
             }
         }

@@ -62,7 +62,7 @@ public final class StateDirectory {
         String aside = file.name() + ".damaged-" + clock.wallMillis();
         disk.rename(file.name(), aside);
         disk.syncDirectory();
-        setAside.add(damage + ". It was set aside as " + aside + ". " + file.withoutIt());
+        setAside.add(damage + ". The file was renamed to " + aside + ". " + file.withoutIt());
     }
 
     boolean exists(StateFile<?> file) throws IOException {

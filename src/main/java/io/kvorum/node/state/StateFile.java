@@ -21,7 +21,7 @@ public record StateFile<T>(
     /** The last known member list. */
     public static final StateFile<Topology> TOPOLOGY = memberList(
             "cluster.json",
-            "The node will then get the member list from its configured peers. If no peers are configured, start it with --join <member>");
+            "Without the file, the node gets the member list from its configured peers. If there are none, restart it with --join <member>");
 
     /**
      * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
@@ -29,7 +29,7 @@ public record StateFile<T>(
      */
     public static final StateFile<Topology> SETTLED = memberList(
             "settled.json",
-            "The node will then copy its key ranges from the other members before it serves reads for them");
+            "Without the file, the node copies its key ranges from the other members before serving reads for them");
 
     /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
     public static final StateFile<Lives> LIVES = dispensable(

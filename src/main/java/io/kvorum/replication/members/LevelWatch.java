@@ -152,8 +152,9 @@ public final class LevelWatch implements TopologyListener {
                         + levels.own().uses()
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
-                                : ": " + String.join(", ", reasons)
-                                        + ". Start or upgrade each member named, or remove its cluster.maxLevel setting"),
+                                : ": " + String.join("; ", reasons)
+                                        + ". The level is raised automatically once all members are running, upgraded and not"
+                                        + " limited by cluster.maxLevel"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

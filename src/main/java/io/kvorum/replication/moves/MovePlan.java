@@ -117,6 +117,6 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return shortages.isEmpty()
                 ? null
                 : "Not enough space for the layout change: " + String.join("; ", shortages)
-                        + ". Give these nodes more memory or disk space, add nodes, or delete keys";
+                        + ". Add memory or disk space, add nodes, or delete keys";
     }
 }

@@ -143,9 +143,7 @@ record MovePlanner(
             return awaiting(absent);
         }
         if (!reports.votersAreMembers() || !reports.votersAreSettled()) {
-            return new Wait(
-                    "The layout change is waiting for the Paxos voters to catch up with the last membership change",
-                    List.of());
+            return new Wait("The Paxos voters have not caught up with the last membership change yet", List.of());
         }
         List<Member> joining = topology.joining().stream()
                 .filter(node -> canBegin(node.id()) && !wanted.leaving().contains(node.id()))
@@ -168,7 +166,7 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + names(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". To make a joining node a member immediately, run"
+                        + " \"kvorum cluster leave\". To add a new node without waiting for it to receive its keys, run"
                         + " \"kvorum cluster join\"",
                 absent);
     }

@@ -114,7 +114,7 @@ final class OperatorRequests {
                 throw new KvorumException(
                         FailureCode.NOT_READY,
                         node.id()
-                                + " cannot rejoin yet because the members may still be copying the keys it held. Try"
+                                + " cannot rejoin yet because other members may still be copying the keys it held. Try"
                                 + " again when all members are up and rebalancing has finished");
             }
             applied = applied.apply(node);

@@ -305,7 +305,7 @@ public final class KeyQueues {
             waiters.remove(waiter);
             waiter.turn.tryFail(new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Timed out waiting behind earlier requests for the same key; try again later"));
+                    "Timed out waiting for earlier requests on this key to finish; try again later"));
         });
         return waiter.turn.future().onSuccess(come -> alarm.cancel());
     }

@@ -124,7 +124,7 @@ final class ReceiptAnswers {
         }
         throw new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "This write was already applied, but its response cannot be repeated because the value is larger than "
+                "This write was already applied, but the original response is unavailable because the value is larger than "
                         + LARGEST_VALUE + " bytes. Do not retry; read the key to get its current value",
                 Map.of(Attempt.REPEATABLE, false));
     }

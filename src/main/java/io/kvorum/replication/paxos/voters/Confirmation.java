@@ -42,8 +42,9 @@ final class Confirmation {
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Cannot confirm while former Paxos voters are still running: " + StallReason.names(outside)
-                            + ". Stop them permanently, or add them back with \"kvorum cluster join\"");
+                    "Cannot confirm the members as Paxos voters while a former voter is running. Stop "
+                            + StallReason.names(outside) + " permanently, or add "
+                            + (outside.size() == 1 ? "it" : "them") + " back with \"kvorum cluster join\"");
         }
         return true;
     }
