@@ -237,7 +237,7 @@ public record Arrival(
     private static String details(List<Sighting> others) {
         return others.isEmpty()
                 ? "No other node was found"
-                : others.stream().map(Sighting::detail).collect(Collectors.joining("; "));
+                : others.stream().map(Sighting::detail).collect(Collectors.joining(". "));
     }
 
     /**

@@ -35,6 +35,11 @@ public enum Sickness {
         return null;
     }
 
+    /** As {@link #describe(String)}, for a response from the node itself. */
+    public String describe() {
+        return "The node " + description + ".";
+    }
+
     /** Tells an operator what is wrong with this node, and what to do. */
     public String describe(String node) {
         return "Node " + node + " " + description + ".";

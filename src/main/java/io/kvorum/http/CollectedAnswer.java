@@ -68,7 +68,7 @@ final class CollectedAnswer {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "The key list exceeds " + MAX_BYTES
-                            + " bytes, the limit for HTTP/1.0 over TLS, where a truncated response would go unnoticed."
+                            + " bytes, the limit for HTTP/1.0 over TLS."
                             + " Use HTTP/1.1 (in nginx, set proxy_http_version 1.1), or paginate with \"limit\" and \"after\"");
         }
         memory.accept(more);

@@ -160,7 +160,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
             json.nextToken();
             Object value = value(source, kind);
             if (value == null && !(nullIsAbsent && json.currentToken() == JsonToken.VALUE_NULL)) {
-                throw wrongType(name, kind, found(json.currentToken()) + JsonSource.where(json));
+                throw wrongType(name, kind, found(json.currentToken(), kind) + JsonSource.where(json));
             }
             if (values.containsKey(name)) {
                 throw invalid(what + " has a duplicate field \"" + name + "\"" + JsonSource.where(json));
@@ -286,13 +286,14 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         return invalid(what + "'s field \"" + name + "\" must be " + kind.expected + ", got " + found);
     }
 
-    private static String found(JsonToken token) {
+    private static String found(JsonToken token, Kind kind) {
         return switch (token) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
             case VALUE_NULL -> "null";
             case VALUE_STRING -> "a string";
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
+            case VALUE_NUMBER_INT -> kind == Kind.NUMBER ? "a number that is out of range" : "a number";
+            case VALUE_NUMBER_FLOAT -> "a floating-point number";
             default -> token.asString();
         };
     }

@@ -17,11 +17,11 @@ final class StartingAccess {
     static void requireShut(KvorumConfig config, AccessControl access) {
         if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
             throw new IllegalArgumentException(
-                    "Refusing to start because access.refuseOpen is true and the node would allow anonymous access on "
-                            + config.http().host() + ". "
+                    "The node would allow anonymous access on "
+                            + config.http().host() + ", which access.refuseOpen forbids. "
                             + (config.access().required()
                                     ? AccessConfig.HOW_TO_CLOSE
-                                    : "Remove access.required=false."));
+                                    : "Remove access.required=false from the configuration."));
         }
     }
 

@@ -45,9 +45,9 @@ class JsonShapeTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"number\":1.5} | must be a whole number, got a number",
+                "{\"number\":1.5} | must be a whole number, got a floating-point number",
                 "{\"number\":\"1\"} | must be a whole number, got a string",
-                "{\"number\":99999999999999999999} | must be a whole number",
+                "{\"number\":99999999999999999999} | must be a whole number, got a number that is out of range",
                 "{\"flag\":1} | must be true or false, got a number",
                 "{\"w\":1.5} | must be a number of replicas, \"one\", \"quorum\" or \"all\"",
                 "{\"w\":true} | must be a number of replicas",

@@ -166,7 +166,7 @@ class NodeProofTest {
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", authority.node("node2")).status()).isEqualTo(200);
-        assertThat(lookAs("node1", authority.node("node2")).text()).contains("to act as another node");
+        assertThat(lookAs("node1", authority.node("node2")).text()).contains("name different nodes");
         assertThat(lookAs("node1", authority.client("all")).text()).contains("is not a valid node certificate");
         assertThat(lookAs("node1", clients.node("all")).text()).contains("is not a valid node certificate");
         assertThat(ask(shared, "GET", "/internal/fetch/k", null, InternalHeaders.NODE, "node2")

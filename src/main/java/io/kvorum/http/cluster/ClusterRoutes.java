@@ -168,7 +168,7 @@ public final class ClusterRoutes {
             Member member = new Member(id, address);
             if (Address.isWildcard(member.host())) {
                 throw new IllegalArgumentException(
-                        "The address must be reachable by other members, got the wildcard address " + member.host());
+                        member.host() + " is a wildcard address; specify an address that other members can reach");
             }
             return member;
         } catch (IllegalArgumentException e) {

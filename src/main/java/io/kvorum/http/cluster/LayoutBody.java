@@ -71,7 +71,7 @@ final class LayoutBody {
         if (number != null && (number < 1 || number > QuorumSpec.MAX_N)) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
-                    "\"" + name + "\" must be between 1 and " + QuorumSpec.MAX_N + " replicas, got " + number);
+                    "\"" + name + "\" must be between 1 and " + QuorumSpec.MAX_N + ", got " + number);
         }
         return number == null ? null : (Integer) number.intValue();
     }

@@ -40,8 +40,10 @@ public final class QueryParameters {
             boolean hasValue = equals >= 0 && equals < end;
             String name = decode(query.substring(from, hasValue ? equals : end));
             if (!accepted.contains(name)) {
-                throw invalid("The query parameter \"" + name + "\" is not known here; valid parameters: "
-                        + (accepted.isEmpty() ? "none" : String.join(", ", accepted)));
+                throw invalid("The query parameter \"" + name + "\" is not known to this endpoint"
+                        + (accepted.isEmpty()
+                                ? ", which takes no parameters"
+                                : ". Valid parameters: " + String.join(", ", accepted)));
             }
             if (values.containsKey(name)) {
                 throw invalid("The query parameter \"" + name + "\" is specified more than once");

@@ -29,7 +29,8 @@ final class Members {
         if (named != null && !named.equals(id)) {
             throw node.lacks(
                     Need.OF_MEMBERS,
-                    " to act as another node. The common name in a node's certificate must match its node.id,"
+                    " because its request and its certificate name different nodes."
+                            + " The certificate's common name must match node.id,"
                             + " unless all nodes have the same access.clusterSecretFile");
         }
         Topology known = topology.get();

@@ -73,7 +73,8 @@ final class NodeProof {
                     ? takenAlthoughAccount(id, known)
                     : because(
                             certified,
-                            "its common name is or was used by a client account. Give the new node a unique id");
+                            "its common name is or was used by a client account. If the certificate is for a new node,"
+                                    + " choose a different node id");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
             return because(certified, "its subject alternative names include no host name or IP address");

@@ -98,7 +98,7 @@ public final class HealthRoutes {
         NodeHealth.Diagnosis diagnosis = health.node().diagnosis();
         if (diagnosis.shedsTraffic()) {
             String sickness = diagnosis.confirmed().wireName();
-            throw ServingCheck.refusal(sickness, "The node is sick (" + sickness + "); use another node");
+            throw ServingCheck.refusal(sickness, diagnosis.confirmed().describe() + " Use another node for now");
         }
         return serving(exchange);
     }

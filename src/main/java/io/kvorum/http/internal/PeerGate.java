@@ -221,7 +221,7 @@ public final class PeerGate {
     }
 
     private static KvorumException notReady() {
-        return new KvorumException(FailureCode.NOT_READY, "The node has no member list yet");
+        return new KvorumException(FailureCode.NOT_READY, "The contacted node has no member list yet");
     }
 
     /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */
@@ -255,8 +255,8 @@ public final class PeerGate {
                             "The header " + InternalHeaders.CLUSTER + " is missing; it must name the sender's cluster")
                     : new KvorumException(
                             FailureCode.FOREIGN_CLUSTER,
-                            "This node belongs to cluster \"" + cluster + "\", but the request is for cluster \""
-                                    + named + "\"",
+                            "The cluster name on " + node + " is \"" + cluster
+                                    + "\", but the connecting node is configured for \"" + named + "\"",
                             Map.of("cluster", cluster));
         }
         String theirs = exchange.header(PLACEMENT);
@@ -335,8 +335,8 @@ public final class PeerGate {
                 + (alone
                         ? "Since " + node + " is the only member so far, restart it with \"" + flags(theirs)
                                 + "\" and keep these flags for later starts"
-                        : "Restart the new node with the existing cluster's settings"
-                                + (isNew ? " (start " + caller + " with \"" + flags(placement) + "\")" : ""));
+                        : "Restart the new node with "
+                                + (isNew ? "\"" + flags(placement) + "\"" : "the existing cluster's settings"));
     }
 
     private static String flags(String placement) {

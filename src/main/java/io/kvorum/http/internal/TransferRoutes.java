@@ -60,7 +60,7 @@ final class TransferRoutes {
         if (!readGate.isConfirmed()) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "The node has just started and has not yet confirmed that its data is complete");
+                    "The source node has just started and has not yet confirmed that its data is complete");
         }
         Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate.placement())::contains : null;
         TransferCursors cursors = cursors(asked.request());

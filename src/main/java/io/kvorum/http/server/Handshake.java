@@ -61,7 +61,7 @@ final class Handshake extends ChannelDuplexHandler {
                 from,
                 () -> refuse(
                         TlsPort.Refusal.CROWDED,
-                        "too many handshakes are in progress, and this client address has the most"));
+                        "too many concurrent handshakes; dropped one from the busiest client address"));
         alarm = scheduler.after(
                 PATIENCE_MILLIS,
                 () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));

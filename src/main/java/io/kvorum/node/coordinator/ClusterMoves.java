@@ -149,7 +149,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
 
     @Override
     public void emptied(long records) {
-        LOG.info("Removed {} old records because this node is not a replica for any key", records);
+        LOG.info("Removed {} leftover records because this node does not own any key ranges", records);
     }
 
     @Override

@@ -155,7 +155,10 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public void changed(VoterLists lists) {
-        LOG.info("The Paxos voters are now {} (voter list {})", lists.inForce().ids(), lists.name());
+        LOG.info(
+                    "The Paxos voters are now {} (voter list version {})",
+                    lists.inForce().ids(),
+                    lists.name());
     }
 
     @Override

@@ -75,7 +75,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description(
-                        "1 while the Paxos voters lag behind a membership change, or this node must copy keys before voting")
+                        "1 while a change of Paxos voters is pending, or while this node copies the keys it needs to vote")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Paxos requests rejected because this node had no voter list or could not vote")
@@ -85,7 +85,7 @@ public final class ClusterMeters {
     /** Shows how this node's clock compares with those of the other members. */
     public static void register(MeterRegistry registry, ClusterClock clock) {
         Gauge.builder("kvorum.clock.wrong", clock, own -> own.state().isAlarming() ? 1 : 0)
-                .description("1 while this node's clock has jumped, or differs too much from the other members' clocks")
+                .description("1 if this node's clock has jumped or is too far from the other members' clocks")
                 .register(registry);
         Gauge.builder("kvorum.clock.offset.seconds", clock, own -> own.offsetMillis() / 1e3)
                 .description(
@@ -145,7 +145,7 @@ public final class ClusterMeters {
     public static void register(MeterRegistry registry, NodeHealth health) {
         for (Sickness sickness : Sickness.values()) {
             Gauge.builder("kvorum.sick", () -> health.diagnosis().confirmed() == sickness ? 1 : 0)
-                    .description("1 while the node is sick; the label gives the reason")
+                    .description("1 while the node is unhealthy; the label gives the reason")
                     .tag("reason", sickness.wireName())
                     .register(registry);
         }

@@ -41,7 +41,7 @@ public final class LoopDelay {
         this.scheduler = scheduler;
         this.clock = clock;
         this.delays = Timer.builder("kvorum.loop.delay")
-                .description("Event loop lag; up to 2 ms is due to timer resolution")
+                .description("Event loop lag; values up to 2 ms are normal")
                 .serviceLevelObjectives(
                         Duration.ofMillis(2),
                         Duration.ofMillis(5),

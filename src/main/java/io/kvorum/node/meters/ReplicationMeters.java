@@ -75,7 +75,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     /** Shows the number of reads that wait; the supplier is read by scrapes on any thread. */
     public void watchReads(LongSupplier waiting) {
-        watch("kvorum.reads.waiting", "Reads of large records waiting for memory", waiting);
+        watch("kvorum.reads.waiting", "Large reads that are waiting for free memory", waiting);
     }
 
     /** Shows the number of records that have ended and are still there; see {@link #watchReads}. */
@@ -190,11 +190,11 @@ public final class ReplicationMeters implements ReplicationListener {
     public void checkingOldFiles(Set<String> awaited) {
         if (awaited.isEmpty()) {
             LOG.warn(
-                    "This node started from old data files. It will not serve reads until it has checked them for keys that have since"
-                            + " been deleted");
+                    "This node's data is out of date. The node will not serve reads until it has checked for keys that were"
+                            + " deleted while it was offline");
         } else {
             LOG.warn(
-                    "This node cannot finish checking its old data files for deleted keys, and is waiting for {}. Make sure that"
+                    "This node cannot finish checking its outdated data for deleted keys without {}. Make sure that"
                             + " every member is running and has free space",
                     String.join(", ", awaited));
         }

@@ -63,7 +63,7 @@ public final class StorageMeters implements StorageListener {
                 .baseUnit("bytes")
                 .register(registry);
         Gauge.builder("kvorum.snapshot.age", this, metrics -> metrics.snapshotAgeSeconds())
-                .description("Time since a snapshot was last written or found unnecessary, or since startup")
+                .description("Time since the last snapshot (or startup). Resets if no snapshot is needed")
                 .baseUnit("seconds")
                 .register(registry);
     }
@@ -84,7 +84,7 @@ public final class StorageMeters implements StorageListener {
         watchKeys(keys);
         gauge("kvorum.record.memory.bytes", "Memory used by records, including fragmentation", memory);
         gauge("kvorum.record.memory.free.bytes", "Memory left for records before writes are rejected", free);
-        gauge("kvorum.record.memory.limit.bytes", "Memory limit for records; varies with record size", limit);
+        gauge("kvorum.record.memory.limit.bytes", "Effective memory limit for records", limit);
     }
 
     /** Shows the number of keys alone: memory does not limit records on disk. */

@@ -28,8 +28,8 @@ public final class TransferMeters implements TransferListener {
                 .register(registry);
         Gauge.builder("kvorum.transfer.pending", view, shown -> shown.isTransferring() ? 1 : 0)
                 .description(
-                        "1 while this node is starting or receiving keys and cannot serve some reads. Also 1 while it is joining"
-                                + " and during a layout change")
+                        "1 while this node is joining, the layout is changing, or some reads are blocked by startup or a"
+                                + " key range transfer")
                 .register(registry);
     }
 
@@ -38,15 +38,15 @@ public final class TransferMeters implements TransferListener {
         losses.increment();
         LOG.warn(
                 "This node has lost data: its disk was replaced, rolled back or corrupted, and no longer matches the state that other"
-                        + " members last saw ({}). The node will copy its key ranges from the other replicas automatically, and will not serve"
-                        + " reads for them until then",
+                        + " members last saw (state id {}). The node will copy its key ranges from the other replicas automatically, and will not serve"
+                        + " reads for them until the copy is complete",
                 remembered);
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
-                "Copying {}% of the key space to this node for member list epoch {}. The transfer needs a full copy from {} of these nodes: {}",
+                "Copying {}% of the key space to this node (membership epoch {}). The transfer must complete from {} of these nodes: {}",
                 String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), needed, String.join(", ", sources));
     }
 
@@ -70,7 +70,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void finished(Topology topology, long count) {
         LOG.info(
-                "Transfer complete: this node has all its key ranges for member list epoch {} ({} records received)",
+                "Transfer complete: this node has all its key ranges (membership epoch {}, {} records received)",
                 topology.epoch(),
                 count);
     }
@@ -78,7 +78,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "Could not mark the key range transfer as complete, so it will be repeated at the next start: {}",
+                "Could not mark the key range transfer as complete, so it will be repeated at the next start. Cause: {}",
                 failure.getMessage());
     }
 }

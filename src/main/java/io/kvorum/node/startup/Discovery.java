@@ -220,7 +220,7 @@ public final class Discovery {
             if (Introduction.isRefusal(failure)) {
                 found.tryFail(failure);
             } else {
-                report("Could not join the cluster yet; retrying. " + failure.getMessage(), true);
+                report("Could not join the cluster; retrying. " + failure.getMessage(), true);
                 again(backoff.delayMillis(rounds));
             }
         });
@@ -254,12 +254,12 @@ public final class Discovery {
             unhurried.tryComplete();
         }
         String founders = arrival.needsAllFounders()
-                ? "all nodes in cluster.peers"
-                : "a majority of the nodes in cluster.peers, including all that are running,";
+                ? "all nodes in cluster.peers are ready"
+                : "a majority of cluster.peers are running and all running peers are ready";
         report(
                 (arrival.join() == null
-                                ? "Waiting for peers. This node will join their cluster if they have one, or form a new cluster once "
-                                        + founders + " are ready. "
+                                ? "Waiting for peers. If they already have a cluster, this node will join it."
+                                        + " Otherwise, a new cluster will form once " + founders + ". "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());

@@ -84,9 +84,9 @@ class LayoutRoutesTest {
             value = {
                 "{\"dryRun\":true} | specifies no change",
                 "{\"members\":null} | specifies no change",
-                "{\"n\":65} | between 1 and 64 replicas, got 65",
-                "{\"n\":4294967299} | between 1 and 64 replicas, got 4294967299",
-                "{\"w\":0} | between 1 and 64 replicas, got 0",
+                "{\"n\":65} | between 1 and 64, got 65",
+                "{\"n\":4294967299} | between 1 and 64, got 4294967299",
+                "{\"w\":0} | between 1 and 64, got 0",
                 "{\"zones\":\"on\"} | must be true or false",
                 "{\"members\":\"a,b\"} | a non-empty array of node ids",
                 "{\"members\":[]} | a non-empty array of node ids",

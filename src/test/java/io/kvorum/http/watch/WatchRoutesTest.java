@@ -174,7 +174,7 @@ class WatchRoutesTest {
     void bad_requests_are_refused_with_what_was_expected() {
         serve();
         assertRefused(
-                api.send("GET", WATCH + "&limit=5"), 400, "valid parameters: watch, state, since, prefix, values");
+                api.send("GET", WATCH + "&limit=5"), 400, "Valid parameters: watch, state, since, prefix, values");
         assertRefused(api.send("GET", "/kv/k?watch&prefix=a"), 400, "either a key or a \"prefix\"");
         assertRefused(api.send("GET", "/kv/k?watch&wait=1s"), 400, "\"wait\" is not known");
         assertRefused(api.send("GET", "/kv?watch=yes"), 400, "true or false");
