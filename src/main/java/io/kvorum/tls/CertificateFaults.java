@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
 final class CertificateFaults {
-    private static final String OR_SECRET = ", as required unless all nodes share an access.clusterSecretFile";
+    private static final String OR_SECRET = ", unless all nodes share a secret (access.clusterSecretFile)";
 
     /** By their kind, which is the same for two certificates that fail in the same way. */
     private final Map<String, String> faults = new LinkedHashMap<>();
@@ -62,10 +62,10 @@ final class CertificateFaults {
         String name = Certificates.commonName(identity.certificate());
         if (name == null || !(name.equals(node) || name.equals(shared))) {
             String orShared = shared == null ? "" : " or " + shared + " (tls.nodeCommonName)";
-            faults.put("name", "its common name is not exactly " + node + " (node.id)" + orShared + OR_SECRET);
+            faults.put("name", "its common name must be " + node + " (node.id)" + orShared + OR_SECRET);
         }
         if (!Certificates.hasUsageOfNode(identity.certificate())) {
-            faults.put("usage", "its extended key usage does not include both serverAuth and clientAuth" + OR_SECRET);
+            faults.put("usage", "its extended key usage must include both serverAuth and clientAuth" + OR_SECRET);
         } else if (!authorities.isOfCluster(identity.chain())) {
             faults.put("chain", "its CA is in tls.clientAuthoritiesFile instead of tls.authoritiesFile");
         }

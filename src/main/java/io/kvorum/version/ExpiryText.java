@@ -56,7 +56,7 @@ public final class ExpiryText {
                 .orElseThrow(() -> invalid("\"" + name + "\" must be " + expected + ", got \"" + text + "\""));
         if (millis == 0) {
             throw invalid("\"" + name + "\" must be greater than 0, got \"" + text
-                    + "\". Use DELETE to remove the value now, or ttl=" + NONE + " to remove the TTL");
+                    + "\". To remove the value now, delete the key. To remove the TTL, use \"" + NONE + "\"");
         }
         if (millis > LONGEST_MILLIS) {
             throw invalid("\"" + name + "\" must be at most " + TimeUnit.MILLISECONDS.toDays(LONGEST_MILLIS)

@@ -39,8 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "This attempt to write was too late and was not applied: the time range in \"window\" closed at "
-                            + to + ", and the write's timestamp would be " + time + ". Retry with a later time range");
+                    "The write arrived too late and was not applied. Its timestamp would be " + time
+                            + ", but the time range in \"window\" ends at " + to + ". Retry with a later time range");
         }
     }
 

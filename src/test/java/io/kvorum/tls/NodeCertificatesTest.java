@@ -91,7 +91,7 @@ class NodeCertificatesTest {
     @ParameterizedTest
     @CsvSource({
         "usage, serverAuth and clientAuth",
-        "name, is not exactly node1",
+        "name, must be node1",
         "host, do not include localhost",
         "signer, does not chain to a trusted CA",
         "authorities, with the changed files"
@@ -236,7 +236,7 @@ class NodeCertificatesTest {
                 .hasLineCount(5)
                 .contains(
                         "do not include localhost (http.advertised)",
-                        "is not exactly node1",
+                        "must be node1",
                         "serverAuth and clientAuth",
                         "does not chain to a trusted CA");
     }

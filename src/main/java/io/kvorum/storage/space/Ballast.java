@@ -91,14 +91,14 @@ public final class Ballast {
 
     private void adjusted(Change change) {
         if (change == Change.RELEASED) {
-            notices.accept("The disk is nearly full, so the reserve file " + FILE
-                    + " was deleted to make room for deletes and compaction. Delete keys, or free disk space");
+            notices.accept("The disk is nearly full, so the reserve file \"" + FILE
+                    + "\" was deleted to make room for deletes and compaction. Delete keys, or free disk space");
         }
         checkAfter(change == Change.GROWN ? STEP_MILLIS : CHECK_MILLIS);
     }
 
     private void failed(Throwable cause) {
-        notices.accept("The reserve file " + FILE + " could not be written (" + cause.getMessage()
+        notices.accept("The reserve file \"" + FILE + "\" could not be written (" + cause.getMessage()
                 + "). The node will try again in a few minutes");
         checkAfter(RETRY_MILLIS);
     }

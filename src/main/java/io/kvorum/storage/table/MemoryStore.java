@@ -1,6 +1,5 @@
 package io.kvorum.storage.table;
 
-import io.kvorum.failure.Invariant;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
@@ -342,7 +341,10 @@ public final class MemoryStore implements Store, RecordMemory {
         }
 
         private Packed packed() {
-            Invariant.check(asOf == changes, "a record read before the next change", key);
+            if (asOf != changes) {
+                throw new IllegalStateException(
+                        "Invariant violated: the record for the key " + key + " was used after the store had changed");
+            }
             return packed;
         }
 

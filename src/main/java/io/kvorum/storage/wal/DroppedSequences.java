@@ -30,7 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied: the node no longer tracks writes this old");
+                    "The write may or may not have been applied. So many later writes failed that the node"
+                            + " no longer has a record of its outcome");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

@@ -90,7 +90,7 @@ public final class SegmentScanner implements AutoCloseable {
     private void emptyLine() {
         emptyFrom = emptyFrom < 0 ? lines.offset() : emptyFrom;
         if (!headerRead) {
-            corrupt("the file has preallocated space, which is added only after the header is fsynced");
+            corrupt("the header had already been fsynced when the rest of the file was preallocated");
         }
     }
 
@@ -149,7 +149,7 @@ public final class SegmentScanner implements AutoCloseable {
             batchCrc.update(lines.bytes(), lines.from(), lines.length());
             batchCrc.update('\n');
         } else if (!headerRead) {
-            corrupt("the file contains batches, which are written only after the header is fsynced");
+            corrupt("the header had already been fsynced when the data after it was written");
         } else if (damagedCommitSeen) {
             corrupt("a record at byte " + lines.offset() + " was written after the corrupt batch was fsynced");
         }
@@ -190,9 +190,9 @@ public final class SegmentScanner implements AutoCloseable {
     private void commitAfterDamage(WalFormat.Commit commit) {
         String at = " at byte " + lines.offset();
         if (!headerRead) {
-            corrupt("the file contains batches, which are written only after the header is fsynced");
+            corrupt("the header had already been fsynced when the data after it was written");
         } else if (commit.number() < damagedCommit) {
-            corrupt("commit " + commit.number() + at + " is out of order");
+            corrupt("a crash never puts commits out of order (see commit " + commit.number() + at + ")");
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
             corrupt("commit " + commit.number() + at + " was written after the corrupt batch " + damagedCommit
                     + " was fsynced");

@@ -127,7 +127,7 @@ public final class Wal {
                 return;
             }
         }
-        throw new IllegalStateException("No batch holds the pending sequence " + sequence);
+        throw new IllegalStateException("Pending sequence number " + sequence + " is not in any batch");
     }
 
     /** Sends what was appended to disk, together with what else is appended in this moment. */

@@ -56,7 +56,7 @@ final class JdkTypesModule {
         } else if (json instanceof Map) {
             return new BitSet();
         }
-        throw new IllegalArgumentException("Cannot read the value as a BitSet: expected an array of numbers");
+        throw new IllegalArgumentException("A BitSet must be stored as an array of numbers");
     }
 
     private <T, J> void write(Class<T> type, Class<J> json, Function<T, J> convert)

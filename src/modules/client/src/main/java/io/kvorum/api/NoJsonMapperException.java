@@ -11,6 +11,8 @@ final class NoJsonMapperException extends IllegalStateException {
     }
 
     NoJsonMapperException(ReflectiveOperationException cause) {
-        super("Kvorum cannot use the application's Jackson; pass a JsonCodec to Kvorum.builder().json(...)", cause);
+        super(
+                "Kvorum cannot use the application's Jackson library. Pass a JsonCodec to Kvorum.builder().json(...)",
+                cause);
     }
 }

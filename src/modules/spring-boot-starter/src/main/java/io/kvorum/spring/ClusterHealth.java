@@ -16,7 +16,7 @@ record ClusterHealth(String status, Map<String, Object> details) {
         } catch (KvorumException e) {
             // Only a node that is ready and knows the account gets as far as refusing the details.
             return e.code().equals("forbidden")
-                    ? new ClusterHealth("UP", Map.of("members", "unknown without the monitor permission"))
+                    ? new ClusterHealth("UP", Map.of("members", "unknown (requires the monitor permission)"))
                     : new ClusterHealth("DOWN", Map.of("error", e.getMessage()));
         }
     }

@@ -61,8 +61,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(
-                    "The starter ignores {}, because the application declares its own Kvorum bean."
-                            + " Unless that bean applies this configuration itself, replace it with a"
+                    "The application declares its own Kvorum bean, so the starter ignores the following: {}."
+                            + " Apply this configuration in that bean, or replace the bean with a"
                             + " KvorumBuilderCustomizer",
                     String.join(", ", ignored));
         }

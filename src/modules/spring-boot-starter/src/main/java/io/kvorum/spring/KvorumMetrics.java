@@ -46,7 +46,7 @@ final class KvorumMetrics implements KvorumBuilderCustomizer, MeterBinder, Order
         String outcome = failure == null ? "success" : OUTCOMES.getOrDefault(failure.getClass(), "error");
         for (MeterRegistry registry : registries) {
             Timer.builder("kvorum.client.requests")
-                    .description("Calls made by the Kvorum client, including failover")
+                    .description("Duration of Kvorum client calls, including failover time")
                     .tag("operation", operation)
                     .tag("outcome", outcome)
                     .register(registry)

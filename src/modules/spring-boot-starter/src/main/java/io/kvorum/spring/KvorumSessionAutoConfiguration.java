@@ -35,7 +35,8 @@ public final class KvorumSessionAutoConfiguration {
             Kvorum kv, KvorumProperties properties, ApplicationContext context) {
         SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
                 .ifPresent(remedy -> {
-                    throw new IllegalStateException(remedy);
+                    throw new IllegalStateException(
+                            remedy + ". If you do not want sessions in Kvorum, set kvorum.session.enabled=false");
                 });
         KvorumSessionRepository repository = new KvorumSessionRepository(
                 kv,

@@ -31,8 +31,8 @@ final class SessionRequirements extends SpringBootCondition {
         // not all count.
         if (Stream.of(KvorumSessionAutoConfiguration.OF_BOOT_3, KvorumSessionAutoConfiguration.OF_BOOT_4)
                 .noneMatch(name -> ClassUtils.isPresent(name, classLoader))) {
-            return Optional.of("Under Spring Boot 4, sessions in Kvorum need the dependency "
-                    + "org.springframework.boot:spring-boot-session. Add it, or set kvorum.session.enabled=false");
+            return Optional.of("The session module of Spring Boot 4 is not on the class path. Add the dependency"
+                    + " org.springframework.boot:spring-boot-session");
         }
         if (namespace(environment).isEmpty()) {
             return Optional.of("No session namespace is configured. Set spring.application.name or"

@@ -235,6 +235,6 @@ class ClientLifecycleIT {
                         .contains(
                                 "Add spring-boot-starter-actuator",
                                 "set kvorum.cache.enabled=true",
-                                "starter ignores kvorum.endpoints, kvorum.timeout, because"));
+                                "starter ignores the following: kvorum.endpoints, kvorum.timeout. Apply"));
     }
 }

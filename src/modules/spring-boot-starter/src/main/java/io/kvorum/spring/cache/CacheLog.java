@@ -33,7 +33,7 @@ final class CacheLog {
         if (last == null || now - last >= PAUSE_NANOS) {
             lastWarned.put(problem, now);
             LOG.warn(
-                    "In the cache {}, {}. Cause: {}",
+                    "In the cache \"{}\", {}. Cause: {}",
                     cacheName,
                     problem,
                     Futures.cause(cause).toString().replaceAll("\\p{Cc}", " "));

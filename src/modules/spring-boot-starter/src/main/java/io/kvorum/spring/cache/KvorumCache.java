@@ -255,7 +255,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
                     .put(serialized)
                     .array();
         } catch (IOException e) {
-            throw new IllegalArgumentException("The cache " + name + " cannot store a value: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The cache \"" + name + "\" cannot store a value: " + e.getMessage(), e);
         }
     }
 

@@ -86,7 +86,7 @@ final class BeanSnapshot {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.debug("Skipping a bean property during rollback", e);
+            LOG.debug("A bean property cannot be restored if a configuration refresh fails", e);
         }
     }
 }

@@ -77,7 +77,7 @@ final class ConfigImporter implements ApplicationListener<SpringApplicationEvent
             throw new IllegalStateException(location + " cannot be imported. " + problem
                     + ". To start without this import, change it to \"optional:" + location + "\"");
         }
-        log.warn("Starting without " + location + ". " + problem);
+        log.warn("Starting without the import \"" + location + "\". " + problem);
         return List.of();
     }
 }

@@ -99,7 +99,7 @@ final class ImportedProperties extends MapPropertySource {
             Page page = kv.list(ListOptions.prefix(resource.prefix).values().after(after));
             Assert.state(
                     !page.isPartial(),
-                    () -> resource + " cannot be imported: the account may read only some of the keys under this"
+                    () -> resource + " cannot be imported: the account lacks permission to read some keys under this"
                             + " prefix. Grant it the permission read:"
                             + resource.prefix);
             entries.addAll(page.entries());

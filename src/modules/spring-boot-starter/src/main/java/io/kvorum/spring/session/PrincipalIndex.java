@@ -79,9 +79,9 @@ final class PrincipalIndex {
                     .map(SessionKeys::hash);
         } catch (ExpressionException | ClassCastException e) {
             LOG.warn(
-                    "A session cannot be looked up by user, because no principal name could be read from its"
-                            + " attribute {}. Cause: {}",
-                    String.join(" or ", PRINCIPAL_ATTRIBUTES),
+                    "A session was not indexed by user, because the principal name could not be read from the"
+                            + " session attribute {}. Cause: {}",
+                    String.join(" or ", login.getAttributeNames()),
                     e.toString());
             return Optional.empty();
         }

@@ -50,7 +50,7 @@ final class Retries {
         if (failure instanceof ConditionFailedException) {
             if (++conflicts >= MAX_CONFLICTS) {
                 return failedFuture(new IllegalStateException(
-                        "The session was not saved, because it conflicted with other requests " + conflicts + " times",
+                        "The session was not saved, because " + conflicts + " attempts conflicted with other requests",
                         failure));
             }
             return client.pause(ThreadLocalRandom.current().nextInt(Math.min(conflicts * 2, LONGEST_PAUSE_MILLIS)));

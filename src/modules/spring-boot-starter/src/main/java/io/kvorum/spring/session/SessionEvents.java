@@ -65,21 +65,24 @@ public final class SessionEvents implements AutoCloseable {
         if (Retries.isOutage(failure)) {
             if (!warned) {
                 LOG.warn(
-                        "Session expiry events and session events from other servers are delayed until the cluster"
-                                + " responds: {}",
+                        "Events for expired sessions and for changes made on other servers are delayed until"
+                                + " the cluster is available again. Cause: {}",
                         failure.getMessage());
             }
             warned = true;
             reopenAfter(SECONDS_AFTER_OUTAGE);
         } else if (failure instanceof KvorumException) {
             LOG.error(
-                    "Session expiry events and session events from other servers are not being published, because the"
-                            + " cluster rejected the watch on the session keys. Fix the cause, or set"
+                    "Events for expired sessions and for changes made on other servers are not being published,"
+                            + " because the cluster rejected the watch on the session keys. Fix the cause, or set"
                             + " kvorum.session.events.enabled=false. Cause: {}",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);
         } else {
-            LOG.error("Session expiry events and session events from other servers have stopped", failure);
+            LOG.error(
+                    "The session watch failed. Events for expired sessions and for changes made on other servers"
+                            + " will no longer be published",
+                    failure);
         }
     }
 

@@ -64,11 +64,15 @@ final class SessionTracker {
                 case DELETE -> known.get(event.key()).ifPresent(this::onGone);
                 case RESYNC -> known.markAllUnconfirmed();
                 case SYNCED -> onSynced();
-                case STALE -> LOG.debug("Session events may be late: {}", event.problem());
+                case STALE ->
+                    LOG.debug(
+                            "Session events may be delayed. Cause: {}",
+                            event.problem().map(Throwable::getMessage).orElse("unknown"));
             }
         } catch (KvorumException e) {
             LOG.warn(
-                    "The event for a deleted or expired session is delayed until the cluster responds:" + " {}",
+                    "The event for a deleted or expired session is delayed until the cluster is available again."
+                            + " Cause: {}",
                     e.getMessage());
         }
     }

@@ -125,7 +125,7 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
                         ? Optional.of(new JobLock(job, lock))
                         : Optional.empty();
             } catch (KvorumException e) {
-                throw new LockException("The lock " + job.getName() + " cannot be extended: " + e.getMessage(), e);
+                throw new LockException("Could not extend the lock " + job.getName() + ". " + e.getMessage(), e);
             }
         }
     }

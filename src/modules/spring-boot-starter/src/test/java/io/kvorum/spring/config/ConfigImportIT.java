@@ -217,7 +217,7 @@ class ConfigImportIT {
             assertThatThrownBy(() -> start(Plain.class, "kvorum:down/", properties))
                     .hasMessageContainingAll("100 ms", "kvorum.endpoints", "optional:kvorum:down/");
             start(Plain.class, "optional:kvorum:down/", properties).close();
-            assertThat(log).contains("Starting without optional:kvorum:down/");
+            assertThat(log).contains("Starting without the import \"optional:kvorum:down/");
         }
     }
 
