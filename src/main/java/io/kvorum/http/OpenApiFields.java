@@ -89,6 +89,7 @@ final class OpenApiFields {
 
     /** Without the links to the manual, which lead nowhere from here. */
     private static String description(RequestField<?> field) {
-        return field.description().replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1") + " (" + field.range() + ")";
+        String text = field.description().replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1");
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ". Accepts " + field.range();
     }
 }

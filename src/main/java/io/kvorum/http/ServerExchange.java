@@ -299,7 +299,7 @@ final class ServerExchange implements Exchange {
                 return "The client closed the connection";
             }
             return pauses.hasDelayed(since, timeoutMillis)
-                    ? "The node's process was paused, so the request may already have timed out"
+                    ? "The request may have timed out while the node's process was paused"
                     : null;
         };
     }

@@ -41,12 +41,14 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("\"done\" must be earlier than the write's creation time ("
-                    + id.birth().millis() + ", the first part of \"id\"), got " + done);
+            throw invalid("The \"done\" timestamp (" + done.millis()
+                    + ") must be earlier than the timestamp in \"id\" ("
+                    + id.birth().millis() + ")");
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
-            throw invalid("The time range in \"window\" must not begin before the write's creation time ("
-                    + id.birth().millis() + ", the first part of \"id\"), but it begins at " + window.from());
+            throw invalid("The \"window\" range must not begin before the timestamp in \"id\" ("
+                    + id.birth().millis() + "), but it begins at "
+                    + window.from().millis());
         }
         return new Attempt(id, done, first, window);
     }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 public final class RequestFields {
     private static final RequestType<QuorumLevel> QUORUM = new RequestType<>(
             Kind.LEVEL,
-            "1 to N, `one`, `quorum` (N/2+1) or `all`",
+            "1 to N, `one`, `quorum` (a majority) or `all`",
             (key, name, said) -> RequestRules.quorum(name, (String) said),
             (key, level) -> level.toString());
 
@@ -61,7 +61,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH, Operation.WATCH),
             Set.of(PATH, FORWARD),
             Level.RELEASED,
-            "the key, percent-encoded in a path");
+            "key, percent-encoded in a path");
 
     public static final RequestField<String> VALUE = new RequestField<>(
             "value",
@@ -69,7 +69,7 @@ public final class RequestFields {
             Set.of(PUT),
             Set.of(BODY, FORWARD),
             Level.RELEASED,
-            "the value, unless `valueBase64` is given");
+            "value, unless `valueBase64` is given");
 
     public static final RequestField<String> VALUE_BASE64 = new RequestField<>(
             "valueBase64",
@@ -91,7 +91,7 @@ public final class RequestFields {
             "context",
             new RequestType<>(
                     Kind.TEXT,
-                    "an earlier `context` of this key",
+                    "the `context` token from an earlier response",
                     (key, name, said) -> RequestRules.context(key, (String) said),
                     (key, token) -> token.encode(key)),
             Set.of(PUT, DELETE),
@@ -139,7 +139,7 @@ public final class RequestFields {
             Set.of(PUT, PATCH),
             Set.of(QUERY, BODY, FORWARD),
             Level.LISTS_AND_EXPIRY,
-            "the expiry time, instead of `ttl`");
+            "expiry time, instead of `ttl`");
 
     public static final RequestField<Long> ADD = new RequestField<>(
             "add",
@@ -171,7 +171,7 @@ public final class RequestFields {
             Set.of(DELETE),
             Set.of(QUERY, BODY, FORWARD, OWN_OPERATIONS),
             Level.PROMISE_FLOOR,
-            "returns the deleted value to only one caller");
+            "returns the deleted value; only one concurrent delete gets it");
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "the client will not resend this key's writes with ids up to this time");
+            "lets the server forget this key's write ids up to this timestamp; never retry them");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -205,7 +205,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "timestamp range allowed for this attempt of an unconditional write");
+            "rejects an unconditional write attempt whose timestamp would fall outside this range");
 
     public static final RequestField<QuorumLevel> W = new RequestField<>(
             "w",
@@ -213,7 +213,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RELEASED,
-            "replicas that must have the write on disk; default `quorum.w`");
+            "how many replicas must have the write on disk; default `quorum.w`");
 
     public static final RequestField<QuorumLevel> R = new RequestField<>(
             "r",
@@ -225,7 +225,7 @@ public final class RequestFields {
             Set.of(GET, LIST),
             Set.of(QUERY),
             Level.RELEASED,
-            "replicas that must respond; default `quorum.r`");
+            "how many replicas must respond; default `quorum.r`");
 
     public static final RequestField<Long> TIMEOUT = new RequestField<>(
             "timeoutMs",
@@ -233,7 +233,7 @@ public final class RequestFields {
             EnumSet.complementOf(EnumSet.of(Operation.WATCH)),
             Set.of(QUERY),
             Level.RELEASED,
-            "timeout, starting once the body is received; default `quorum.timeoutMs`, or `quorum.maxTimeoutMs` per list page");
+            "timeout, excluding upload time; default `quorum.timeoutMs`. Each list page defaults to the maximum");
 
     public static final RequestField<Boolean> RETURN_BODY = new RequestField<>(
             "returnBody",
@@ -249,10 +249,10 @@ public final class RequestFields {
             Set.of(GET, PUT),
             Set.of(QUERY, HTTP_ONLY),
             Level.RELEASED,
-            "the body is the raw value, with no JSON envelope");
+            "uses the raw value as the body, without JSON");
 
     public static final RequestField<String> PREFIX = new RequestField<>(
-            "prefix", KEY_PART, Set.of(LIST, Operation.WATCH), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "the key prefix");
+            "prefix", KEY_PART, Set.of(LIST, Operation.WATCH), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "key prefix");
 
     public static final RequestField<String> DELIMITER = new RequestField<>(
             "delimiter",
@@ -283,7 +283,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "maximum number of keys; default 100, or unlimited when streaming");
+            "maximum number of keys; default 100, unlimited when streaming");
 
     public static final RequestField<Boolean> VALUES = new RequestField<>(
             "values",
@@ -299,7 +299,7 @@ public final class RequestFields {
             Set.of(LIST),
             Set.of(QUERY),
             Level.LISTS_AND_EXPIRY,
-            "returns only the number of keys");
+            "returns only the key count");
 
     public static final RequestField<Boolean> PARTIAL = new RequestField<>(
             "partial",
@@ -336,15 +336,15 @@ public final class RequestFields {
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "sends the current values before any changes");
+            "sends the current values first");
 
     public static final RequestField<String> SINCE = new RequestField<>(
             "since",
-            RequestType.plain(Kind.TEXT, "the id of an earlier event"),
+            RequestType.plain(Kind.TEXT, "an earlier event's id"),
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "resumes after that event; `Last-Event-ID` overrides it");
+            "resumes after this event; `Last-Event-ID` overrides it");
 
     /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);

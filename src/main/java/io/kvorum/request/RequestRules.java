@@ -185,7 +185,7 @@ public final class RequestRules {
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     FailureCode.INVALID_CONTEXT,
-                    e.getMessage() + "; send back the \"context\" of an earlier response for this key unchanged");
+                    e.getMessage() + ". Read the key again and send back the \"context\" unchanged");
         }
     }
 

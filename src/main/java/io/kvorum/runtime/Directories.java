@@ -4,6 +4,7 @@ import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,10 +40,15 @@ final class Directories {
         } catch (IOException e) {
             throw new StorageException(
                     Kind.IO,
-                    "The data directory " + directory + " cannot be created (" + e + "). Check the path and its"
-                            + " permissions",
+                    "The data directory " + directory + " cannot be created (" + reason(e)
+                            + "). Check the path and its permissions",
                     e);
         }
+    }
+
+    /** The cause of a failure, for a message. */
+    static String reason(Exception e) {
+        return e instanceof AccessDeniedException denied ? "permission denied for " + denied.getFile() : e.toString();
     }
 
     /**

@@ -93,7 +93,10 @@ public final class FileDisk implements Disk, AutoCloseable {
                 throw refusal;
             }
             throw new StorageException(
-                    Kind.IO, "The data directory " + real + " cannot be locked (" + e + "). Check its permissions", e);
+                    Kind.IO,
+                    "The data directory " + real + " cannot be locked (" + Directories.reason(e)
+                            + "). Check its permissions",
+                    e);
         }
     }
 
@@ -205,7 +208,12 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public InputStream read(String name) throws IOException {
-        return Files.newInputStream(path(name));
+        try {
+            return Files.newInputStream(path(name));
+        } catch (AccessDeniedException e) {
+            // The JDK's message is only the path.
+            throw new AccessDeniedException(e.getFile(), null, "permission denied");
+        }
     }
 
     @Override
@@ -216,10 +224,15 @@ public final class FileDisk implements Disk, AutoCloseable {
             return new OpenFile(channel, overwriting.apply(path));
         } catch (IOException e) {
             throw isRefusal(e)
-                    ? new NotOpenedException(
-                            name + " cannot be opened (" + e + "). Check its permissions and the open file limit", e)
+                    ? new NotOpenedException(path(name) + " cannot be opened" + refusal(e), e)
                     : translated(e);
         }
+    }
+
+    private static String refusal(IOException e) {
+        return e instanceof AccessDeniedException
+                ? " (permission denied). Check the permissions of the file and its directory"
+                : " (too many open files). Increase the open file limit (ulimit -n)";
     }
 
     private boolean isRefusal(IOException e) {

@@ -47,8 +47,8 @@ public final class FileWatch {
         for (NamedFile file : files) {
             if (file.isPipe()) {
                 LOG.info(
-                        "{} is a pipe; waiting for input. The node will use that input until the pipe is written to"
-                                + " again",
+                        "{} is a pipe; waiting for its contents to be written. To replace them later, write to the"
+                                + " pipe again",
                         file.name());
                 pipe(file).awaitFirst();
             }

@@ -43,7 +43,7 @@ public record NamedFile(String name, Path path, boolean isSecret) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
-                throw unusable("it is larger than " + MOST_BYTES + " bytes; is it the right file?");
+                throw unusable("it is larger than " + MOST_BYTES + " bytes. Check that the path is correct");
             }
             boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
             String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);

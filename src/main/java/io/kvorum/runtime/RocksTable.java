@@ -222,8 +222,7 @@ final class RocksTable implements Table {
         // replayed.
         return writable && db != null
                 ? new DiskFullException(
-                        "RocksDB has exceeded the file system's disk quota. Increase the quota, then restart the"
-                                + " node",
+                        "RocksDB cannot write: disk quota exceeded. Increase the quota, then restart the node",
                         e)
                 : noRoom(e);
     }

@@ -65,8 +65,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
             throw MalformedRecordException.content("The context token is not valid URL-safe base64");
         }
         if (bytes.length == 0 || bytes[0] != FORMAT) {
-            throw MalformedRecordException.content(
-                    "The context token was not issued by this version of Kvorum; read the key again");
+            throw MalformedRecordException.content("The context token was not issued by this version of Kvorum");
         }
         int sealed = bytes.length - Integer.BYTES;
         if (sealed < HEAD_LENGTH || ByteBuffer.wrap(bytes).getInt(sealed) != Checksum.of(bytes, 0, sealed)) {

@@ -27,9 +27,11 @@ public final class ZoneWarnings {
         List<String> warnings = new ArrayList<>();
         for (String id : ring.nodes()) {
             if (named.containsKey(id) && !named.get(id).equals(placed.get(id))) {
-                warnings.add(id + " has node.zone=" + named.get(id) + ", but the current layout assigns it to "
-                        + placed.getOrDefault(id, "no zone") + ". Correct the setting, or run " + COMMAND
-                        + " to apply it and move the keys.");
+                warnings.add(id + " has node.zone=" + named.get(id) + ", but "
+                        + (placed.containsKey(id)
+                                ? "the current layout assigns it to " + placed.get(id) + ". Correct"
+                                : "has no zone in the current layout. Remove")
+                        + " the setting, or run " + COMMAND + " to apply the setting and move the keys.");
             }
         }
         List<String> holdingQuorum = holdingQuorum(ring, placed);

@@ -92,7 +92,7 @@ public final class ReadGate {
         return refusesWrites
                 ? new KvorumException(
                         FailureCode.NOT_READY,
-                        "Node " + self + " started from old data files and is still checking them. Use another node")
+                        "Node " + self + " may have missed deletes and is still checking its old data files against the other replicas. Use another node")
                 : null;
     }
 

@@ -172,10 +172,10 @@ final class TransferRun {
             failed(
                     pull,
                     new IllegalStateException(
-                            "the source counted " + page.total() + " records, but " + pull.count + " arrived"));
+                            "Expected " + page.total() + " records, but received " + pull.count));
         } else if (page.state() == TransferPage.State.RECEIVING) {
             pull.receiving = true;
-            failed(pull, new IllegalStateException("the source is still receiving its own key ranges"));
+            failed(pull, new IllegalStateException("The source node is still receiving its own key ranges"));
         } else {
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;

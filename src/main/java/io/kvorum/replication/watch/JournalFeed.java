@@ -189,7 +189,10 @@ final class JournalFeed {
 
     private static List<Renewal> renewals(Reply reply, int asked) {
         Subscribed answer = (Subscribed) reply.answer();
-        Invariant.check(answer.subscriptions().size() == asked, "an answer for each filter", () -> "of " + asked);
+        Invariant.check(
+                answer.subscriptions().size() == asked,
+                "one response per watched key or prefix",
+                () -> answer.subscriptions().size() + " instead of " + asked);
         return answer.subscriptions().stream()
                 .map(one -> new Renewal(reply.journal(), reply.held(), answer.position(), answer.lastChange(), one))
                 .toList();

@@ -83,7 +83,7 @@ public final class TableCopy {
             });
         } catch (DamagedTableException e) {
             lostKeys = true;
-            damage.accept("keys in section " + section + " of the hash ring");
+            damage.accept("some keys in hash range " + section + " are unreadable");
         }
     }
 
@@ -96,7 +96,7 @@ public final class TableCopy {
             }
         } catch (DamagedTableException e) {
             damage.accept(
-                    "key \"" + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(key)) + "\"");
+                    "key \"" + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(key)) + "\" is unreadable");
         }
     }
 }

@@ -46,7 +46,8 @@ final class RecordLimits {
             listener.skewRefused();
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    what + " is " + ahead + " ms ahead of this node's clock, but clock.maxSkewMs allows only "
+                    what + " is " + ahead + " ms ahead of the clock on " + settings.nodeId()
+                            + ", but clock.maxSkewMs allows only "
                             + settings.maxSkewMillis() + " ms. Synchronize the clocks (check NTP)",
                     Map.of("aheadMillis", ahead, "limitMillis", settings.maxSkewMillis()));
         }
@@ -73,8 +74,8 @@ final class RecordLimits {
         if (needed > level) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "This node cannot store the record yet. The record needs format level " + needed
-                            + ", and the node stays at level " + level
+                    "Node " + settings.nodeId() + " cannot store the record yet. The record needs format level "
+                            + needed + ", but the node keeps its files at level " + level
                             + " until it has confirmed that all members are upgraded. Try again later");
         }
     }
@@ -144,15 +145,16 @@ final class RecordLimits {
         if (taken + heldBack < limit || (heldOrNull != null && mayReplace(record, heldOrNull, taken - limit))) {
             return;
         }
-        String remedy = taken < limit
-                ? ". Removed records still count for another " + heldBack
-                        + " bytes. Try again after the next snapshot, which frees that memory"
-                : ". Give the node more memory, delete keys, or restart the node with storage.engine=disk."
+        String detail = taken < limit
+                ? "live records use " + taken + " bytes and removed records still hold " + heldBack
+                        + ", which together reach the limit of " + limit
+                        + ". Try again after the next snapshot, which frees the removed records"
+                : "records use " + taken + " bytes of heap, including fragmentation, and the limit is " + limit
+                        + " bytes. Give the node more memory, delete keys, or restart the node with storage.engine=disk."
                         + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
                 FailureCode.MEMORY_FULL,
-                "Storage memory is full: records use " + taken + " bytes of heap, including fragmentation,"
-                        + " and the limit is " + limit + " bytes" + remedy,
+                "Storage memory is full: " + detail,
                 Map.of("takenBytes", taken, "limitBytes", limit));
     }
 

@@ -627,7 +627,8 @@ public final class StorageEngine {
             } else {
                 snapshots.take(result -> closeFiles(), cause -> {
                     listener.notice("The snapshot at shutdown failed. No data is lost, because the next start will"
-                            + " replay the write-ahead log. Cause: " + cause);
+                            + " replay the write-ahead log. Cause: "
+                            + (cause.getMessage() == null ? cause : cause.getMessage()));
                     closeFiles();
                 });
             }

@@ -37,10 +37,10 @@ public record Damage(String file, long offset, String reason, String proof) {
     public static final String WAYS_OUT =
             "If the other replicas are healthy, move the data directory aside and let the node rebuild from them."
                     + " Otherwise, restore the data directory from a backup, or start once with --salvage,"
-                    + " which sets the corrupt file aside and keeps every readable record";
+                    + " which keeps every readable record and sets any corrupt files aside";
 
     @Override
     public String toString() {
-        return file + " at byte " + offset + ": " + reason;
+        return file + " at byte " + offset + " (" + reason + ")";
     }
 }

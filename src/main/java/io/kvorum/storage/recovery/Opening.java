@@ -1,6 +1,7 @@
 package io.kvorum.storage.recovery;
 
 import io.kvorum.port.Background;
+import io.kvorum.port.NotOpenedException;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.storage.StorageListener;
@@ -61,15 +62,16 @@ public final class Opening {
             return recovery.step();
         } catch (IOException e) {
             abandon(e);
-            throw new StorageException(
-                    Kind.IO,
-                    "The data directory could not be read or prepared (" + e.getMessage()
-                            + "). Check the disk, its free space and the file permissions, then restart the node",
-                    e);
+            // A file that could not be opened comes with its own remedy.
+            String problem = e instanceof NotOpenedException
+                    ? e.getMessage()
+                    : "I/O error in the data directory (" + e.getMessage()
+                            + "). Check the disk, its free space and the file permissions";
+            throw new StorageException(Kind.IO, problem + ", then restart the node", e);
         } catch (OutOfMemoryError e) {
             abandon(e);
             throw new StorageException(
-                    Kind.OUT_OF_MEMORY, "The records in the data directory do not fit in memory: " + MEMORY_REMEDY, e);
+                    Kind.OUT_OF_MEMORY, "The records in the data directory do not fit in memory; " + MEMORY_REMEDY, e);
         } catch (RuntimeException e) {
             abandon(e);
             throw e;

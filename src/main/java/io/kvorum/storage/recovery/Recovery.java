@@ -249,7 +249,6 @@ public final class Recovery {
     }
 
     private void readIdentity(boolean hasData) throws IOException {
-        String problem = "the file is missing although the directory contains data";
         try {
             identity = Identity.read(disk, settings);
             if (identity != null) {
@@ -258,12 +257,12 @@ public final class Recovery {
             if (identity != null || !hasData) {
                 return;
             }
+            goPastMissing(Identity.FILE + " is missing", "the directory contains data");
         } catch (MalformedRecordException e) {
-            problem = e.getMessage();
+            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file is always replaced atomically");
+            skips.goPast(damage);
+            skips.place(damage.toString());
         }
-        Damage damage = new Damage(Identity.FILE, 0, problem, "the file is always replaced atomically");
-        skips.goPast(damage);
-        skips.place(damage.toString());
         if (disk.exists(Identity.FILE)) {
             damagedFiles.add(Identity.FILE);
         }
@@ -365,14 +364,26 @@ public final class Recovery {
     }
 
     private void missing(long from, long to) {
-        String name = WalFormat.segmentName(from) + (to > from ? " to " + WalFormat.segmentName(to) : "");
-        if (!skips.isSalvaging()) {
-            throw new StorageException(
-                    Kind.CORRUPT,
-                    name + " is missing, although the other files show that it was written. " + Damage.WAYS_OUT);
-        }
-        skips.place(name + " is missing");
+        String rest = to > from ? " through " + WalFormat.segmentName(to) + " are missing" : " is missing";
+        goPastMissing(
+                WalFormat.segmentName(from) + rest,
+                "the other files show that " + (to > from ? "they were" : "it was") + " written");
         commitKnown = false;
+    }
+
+    /** Refuses the start, unless this is a salvage. */
+    private void goPastMissing(String problem, String proof) {
+        if (!skips.isSalvaging()) {
+            throw new StorageException(Kind.CORRUPT, problem + ", although " + proof + ". " + Damage.WAYS_OUT);
+        }
+        skips.place(problem);
+    }
+
+    /** Names the commits after the last one read, up to this one. */
+    private String missingCommits(long last) {
+        return last == lastCommit + 1
+                ? "commit " + last + " is missing"
+                : "commits " + (lastCommit + 1) + " to " + last + " are missing";
     }
 
     private void openSegment() throws IOException {
@@ -413,10 +424,12 @@ public final class Recovery {
         Damage damage = new Damage(
                 before,
                 lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
-                "the file ends with commit " + lastCommit,
-                read.name() + " begins with commit " + read.firstCommit());
+                lastScanned != null && read.firstCommit() > lastCommit
+                        ? missingCommits(read.firstCommit() - 1) + " from the end of the file"
+                        : "the file ends with commit " + lastCommit,
+                "the log continues in " + read.name() + " with commit " + read.firstCommit());
         skips.goPast(damage);
-        skips.place(damage + ", and " + damage.proof());
+        skips.place(damage + ", although " + damage.proof());
         damagedFiles.add(before);
     }
 
@@ -426,18 +439,16 @@ public final class Recovery {
             return;
         }
         String proof = CleanMarker.FILE + " says that commit " + marker.lastCommit() + " was on disk at shutdown";
-        Damage damage = lastScanned == null
-                ? new Damage(WalFormat.segmentName(firstSegment), 0, "the file is missing", proof)
-                : lastScanned.damage() != null
-                        ? lastScanned.damage().provenBy(proof)
-                        : new Damage(
-                                lastScanned.name(),
-                                lastScanned.position(),
-                                "the file ends with commit " + lastCommit,
-                                proof);
-        skips.goPast(damage);
-        skips.place(damage + ", so the missing commits are " + (lastCommit + 1) + " to " + marker.lastCommit());
-        if (lastScanned != null) {
+        String lost = missingCommits(marker.lastCommit());
+        if (lastScanned == null) {
+            goPastMissing(WalFormat.segmentName(firstSegment) + " does not exist, so " + lost, proof);
+        } else {
+            Damage found = lastScanned.damage();
+            Damage damage = found != null
+                    ? found.provenBy(proof)
+                    : new Damage(lastScanned.name(), lastScanned.position(), lost + " from the end of the file", proof);
+            skips.goPast(damage);
+            skips.place(found != null ? damage + ", so " + lost : damage.toString());
             damagedFiles.add(lastScanned.name());
         }
         // Its numbers are used up: a crash from here on must not find fewer commits than the mark says.

@@ -82,6 +82,7 @@ final class Salvage {
 
     /** Where the damaged files are now. */
     String summary() {
-        return setAside.isEmpty() ? "" : ". The corrupt files were set aside as " + String.join(", ", setAside);
+        String subject = setAside.size() == 1 ? ". The corrupt file was" : ". The corrupt files were";
+        return setAside.isEmpty() ? "" : subject + " set aside as " + String.join(", ", setAside);
     }
 }

@@ -180,7 +180,7 @@ final class StartingStore {
             throw new StorageException(StorageException.Kind.CORRUPT, Damage.ofTable(number, reason));
         }
         damaged.add(number);
-        skips.place(Tables.name(number) + ": " + reason);
+        skips.place(Tables.name(number) + " (" + reason + ")");
     }
 
     /** Whether {@link #step} has work to do before the log is replayed. */
@@ -241,8 +241,8 @@ final class StartingStore {
     }
 
     private StorageException tableIsFull() {
-        return noRoom("the " + usableBefore + " free bytes were used up after " + store.size() + " records totaling "
-                + store.bytes() + " bytes");
+        return noRoom("all " + usableBefore + " free bytes were used up after copying " + store.size() + " records ("
+                + store.bytes() + " bytes)");
     }
 
     /** The last steps before the snapshot that commits a copy: makes sure that it has room, and that no crash costs a damaged table. */

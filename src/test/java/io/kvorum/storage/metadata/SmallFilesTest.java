@@ -102,7 +102,7 @@ class SmallFilesTest {
                 .isEqualTo(rig.engine.actor());
         files.remove("wal-1.ndjson");
         assertThat(rig.restart(FaultyDisk.holding(files)).refused())
-                .hasMessageContaining("wal-1.ndjson is corrupt at byte 0: the file is missing");
+                .hasMessageContaining("wal-1.ndjson does not exist, so commits 1 to 2 are missing");
     }
 
     @Test
@@ -126,7 +126,7 @@ class SmallFilesTest {
         assertThat(salvaged.notices)
                 .singleElement()
                 .asString()
-                .contains("the file ends with commit 1, so the missing commits are 2 to 2");
+                .contains("(commit 2 is missing from the end of the file)");
     }
 
     @Test

@@ -16,7 +16,7 @@ record StallReason(String text, boolean mayPass) {
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
-            "permanently stop every node that is not a member, then run \"kvorum cluster confirm\" to resume conditional writes";
+            "shut down all non-member Kvorum nodes for good, then run \"kvorum cluster confirm\" to resume conditional writes";
 
     /**
      * Null when there is none.
@@ -86,10 +86,10 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying the keys managed by Paxos from their previous replicas"
+                "The node is still copying Paxos-managed keys from their previous replicas"
                         + (gone.isEmpty() ? "" : ", and cannot get them from " + described(tally, gone))
                         + (troubles.isEmpty() ? "" : " (" + String.join("; ", troubles) + ")")
-                        + ". If a majority of a key's replicas are permanently lost, " + CONFIRM,
+                        + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM,
                 true);
     }
 
