@@ -105,7 +105,7 @@ public final class SkipLog {
 
     public String summary() {
         String more = skipped > notes.size() ? "; and " + (skipped - notes.size()) + " more" : "";
-        return "Salvage skipped " + skipped + (skipped == 1 ? " corrupt part: " : " corrupt parts: ")
+        return "Salvage skipped " + skipped + (skipped == 1 ? " corrupt region: " : " corrupt regions: ")
                 + String.join("; ", notes) + more;
     }
 }

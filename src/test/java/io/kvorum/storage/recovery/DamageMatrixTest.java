@@ -217,7 +217,7 @@ class DamageMatrixTest {
             boolean inStore = damaged.directory().isLog(damaged.file()) || isProven(damaged);
             if (inStore && (isProven(damaged) || !damaged.endsWhereItMay())) {
                 assertThat(rig.notices).singleElement().asString().contains("Salvage skipped ");
-                assertThat(rig.notices.get(0)).contains(damaged.file()).doesNotContain(" 0 corrupt parts");
+                assertThat(rig.notices.get(0)).contains(damaged.file()).doesNotContain(" 0 corrupt regions");
                 assertKept(rig.disk, damaged);
                 coverage.count("came to: damage that salvage names");
             }

@@ -193,7 +193,7 @@ class SalvageTest {
                     .contains("skipped ")
                     .contains(first);
             assertThat(salvaged.notices.get(0))
-                    .doesNotContain(" 0 corrupt parts")
+                    .doesNotContain(" 0 corrupt regions")
                     .contains("set aside as " + first + ".damaged-");
         }
     }

@@ -262,7 +262,7 @@ class TornTailTest {
 
             StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
                     .opened();
-            assertThat(salvaged.notices).singleElement().asString().contains("Salvage skipped 1 corrupt part: " + WAL);
+            assertThat(salvaged.notices).singleElement().asString().contains("Salvage skipped 1 corrupt region: " + WAL);
             assertSound(rig.restart(salvaged.disk.afterKill()).opened());
         }
     }
