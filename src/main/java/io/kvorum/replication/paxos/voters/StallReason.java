@@ -77,7 +77,7 @@ record StallReason(String text, boolean mayPass) {
         return new StallReason(
                 "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
                         + names(voters.ids()) + "). Waiting for " + described(tally, others)
-                        + ". Start each with its original data directory. If that is not possible, " + CONFIRM,
+                        + ". Start each missing voter with its original data directory. If that is not possible, " + CONFIRM,
                 true);
     }
 
@@ -87,8 +87,8 @@ record StallReason(String text, boolean mayPass) {
                 .toList();
         return new StallReason(
                 "The node is still copying Paxos-managed keys from their previous replicas"
-                        + (gone.isEmpty() ? "" : ", and cannot get them from " + described(tally, gone))
-                        + (troubles.isEmpty() ? "" : " (" + String.join("; ", troubles) + ")")
+                        + (gone.isEmpty() ? "" : ". It is waiting for " + described(tally, gone))
+                        + (troubles.isEmpty() ? "" : ". " + String.join(". ", troubles))
                         + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM,
                 true);
     }
