@@ -153,7 +153,7 @@ public final class BatchRequest {
                 : new UnavailableException(new Failure(
                         FailureCode.UNAVAILABLE.code(),
                         ofAll.status(),
-                        "The node sent no usable response: " + ofAll.detail(),
+                        Failure.forRead(ofAll.detail()),
                         ofAll.requestId().orElse(null),
                         ofAll));
     }
@@ -172,7 +172,7 @@ public final class BatchRequest {
             return BatchOutcome.failed(
                     key(),
                     failure(new UnknownOutcomeException(
-                            Failure.of(FailureCode.OUTCOME_UNKNOWN, "The server's reply is not a Kvorum response")
+                            Failure.of(FailureCode.OUTCOME_UNKNOWN, "The batch result for this request is malformed")
                                     .because(e))));
         }
     }

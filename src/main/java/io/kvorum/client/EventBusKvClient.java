@@ -116,7 +116,7 @@ final class EventBusKvClient extends AbstractKvClient {
                 .request(address, request, delivery)
                 .compose(
                         reply -> Future.succeededFuture(parse(address, reply.body(), write, parser)),
-                        failure -> Future.failedFuture(noReply(address, write, failure)));
+                        failure -> Future.failedFuture(noReply(address, write, millis, failure)));
     }
 
     private static <T> T parse(String address, Object body, boolean write, Function<JsonObject, T> parser) {
@@ -128,12 +128,12 @@ final class EventBusKvClient extends AbstractKvClient {
                 return parser.apply(reply);
             }
         } catch (RuntimeException e) {
-            throw notDone(write, address + ": the reply is not a Kvorum response", e);
+            throw notDone(write, "The reply from event bus address " + address + " is not a Kvorum response", e);
         }
         throw Answers.failure(error, FailureCode.INTERNAL.status(), write, null);
     }
 
-    private static KvClientException noReply(String address, boolean write, Throwable failure) {
+    private static KvClientException noReply(String address, boolean write, long millis, Throwable failure) {
         if (failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return new UnavailableException(Failure.of(
                     FailureCode.UNAVAILABLE,
@@ -141,15 +141,17 @@ final class EventBusKvClient extends AbstractKvClient {
                             + " in this Vert.x instance. If the node has access.bus=false, use"
                             + " KvClient.http"));
         }
-        return notDone(write, address + ": " + failure.getMessage(), failure);
+        String what = failure instanceof ReplyException late && late.failureType() == ReplyFailure.TIMEOUT
+                ? "No reply from event bus address " + address + " within " + millis + " ms"
+                : "Event bus address " + address + " returned an error: " + failure.getMessage();
+        return notDone(write, what, failure);
     }
 
     private static KvClientException notDone(boolean write, String what, Throwable cause) {
         return write
                 ? new UnknownOutcomeException(Failure.ofSentWrite(what).because(cause))
                 : new UnavailableException(
-                        Failure.of(FailureCode.UNAVAILABLE, "The node sent no usable response: " + what)
-                                .because(cause));
+                        Failure.of(FailureCode.UNAVAILABLE, what).because(cause));
     }
 
     /** The bus belongs to the application, so there are only watches to end. */

@@ -29,8 +29,7 @@ public record GetOptions(QuorumLevel r, Duration timeout, Duration maxWait, Stri
             throw new IllegalArgumentException("The wait time must not be negative, got " + maxWait);
         }
         if (ifNoneMatch != null && maxWait == null) {
-            throw new IllegalArgumentException(
-                    "A read accepts an ETag only when it waits for a change; use waitForChange()");
+            throw new IllegalArgumentException("An ETag can only be used with waitForChange()");
         }
         ifNoneMatch = Conditions.spelt(ifNoneMatch, ETags::ofIfNoneMatch);
     }

@@ -74,7 +74,7 @@ public record GetResult(
     public String text() {
         String text = value().asText();
         if (text == null) {
-            throw new IllegalStateException("The value is not valid UTF-8: use value().bytes()");
+            throw new IllegalStateException("The value is not valid UTF-8; use value().bytes()");
         }
         return text;
     }
@@ -90,7 +90,7 @@ public record GetResult(
         try {
             return new JsonObject(text());
         } catch (DecodeException e) {
-            throw new IllegalStateException("The value is not a JSON object: use text()", e);
+            throw new IllegalStateException("The value is not a JSON object; use text()", e);
         }
     }
 

@@ -76,7 +76,7 @@ public record KeyEntry(
     public String text() {
         String text = value().asText();
         if (text == null) {
-            throw new IllegalStateException("The value is not valid UTF-8: use value().bytes()");
+            throw new IllegalStateException("The value is not valid UTF-8; use value().bytes()");
         }
         return text;
     }

@@ -36,7 +36,7 @@ public record ListOptions(
      */
     public ListOptions {
         if (limit < 0) {
-            throw new IllegalArgumentException("The limit must be positive, or 0 for no limit, got " + limit);
+            throw new IllegalArgumentException("The limit must be positive or 0 (unlimited), got " + limit);
         }
         if (delimiter != null && delimiter.isEmpty()) {
             throw new IllegalArgumentException("The delimiter must not be empty; use null for no delimiter");

@@ -60,8 +60,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                 ? new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
                         id
-                                + " cannot join with existing data while the cluster keeps only one copy of each key. Start"
-                                + " the node with an empty --data-dir, and copy its keys with \"kvorum export\" and"
+                                + " already has data, and only an empty node can join this single-node cluster. Save"
+                                + " its keys with \"kvorum export\", restart it with an empty --data-dir, then run"
                                 + " \"kvorum import\"")
                 : new KvorumException(
                         FailureCode.NOT_READY, "The cluster is not ready for a layout change yet; try again later");
@@ -77,9 +77,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining and will become a member when the layout change completes. Run"
-                            + " \"kvorum cluster status\" to check its progress. To keep only one copy of each key, run"
-                            + " \"kvorum cluster set --n 1\"");
+                            + " is already joining and will become a member when the layout change completes (see"
+                            + " \"kvorum cluster status\"). Joining also raises the replication factor; to keep it"
+                            + " at 1, run \"kvorum cluster set --n 1\"");
         }
     }
 

@@ -122,11 +122,11 @@ public final class ClusterClock implements Clock {
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
             case WRONG ->
-                differs + "most members" + limit
-                        + "The node is using their time instead, and has paused purging of deleted and expired keys."
-                        + " Synchronize its clock (check NTP).";
+                differs + "the majority of the cluster" + limit
+                        + "The node is using the majority's time instead, and has paused purging of deleted and expired"
+                        + " keys. Synchronize its clock (check NTP).";
             case DISPUTED ->
-                differs + "other members" + limit + "There is no majority that agrees on the time. " + refuses
+                differs + "other members' clocks" + limit + "Too few members agree on the time. " + refuses
                         + "Synchronize the clocks (check NTP).";
             case JUMPED ->
                 "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")

@@ -64,7 +64,7 @@ class ApplicantTest {
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
                 .hasMessageContaining("not ready for a layout change yet");
         assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
-                .hasMessageContaining("cannot join with existing data");
+                .hasMessageContaining("already has data, and only an empty node can join");
     }
 
     @Test

@@ -74,7 +74,8 @@ class ClusterClockTest {
                 .isEqualTo(new ClockStatus(
                         "wrong",
                         HOURS,
-                        "The node's clock is 7200 s ahead of most members, but clock.maxSkewMs allows only 10 s. The node is using their"
+                        "The node's clock is 7200 s ahead of the majority of the cluster, but clock.maxSkewMs allows"
+                                + " only 10 s. The node is using the majority's"
                                 + " time instead, and has paused purging of deleted and expired keys."
                                 + " Synchronize its clock (check NTP)."));
     }

@@ -47,8 +47,10 @@ final class CsvHeader {
             }
             String heading = headings.get(places.get(0));
             if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
-                throw new IOException("cannot tell whether the column \"" + heading + "\" should set each key's "
-                        + column.member + ". Use " + column.flag + " " + heading + " to import it, or"
+                String meaning =
+                        column == Column.EXPIRES ? "expiry times" : column == Column.TTL ? "TTLs" : "content types";
+                throw new IOException("cannot tell whether the column \"" + heading + "\" holds the keys' "
+                        + meaning + ". Use " + column.flag + " " + heading + " to import it, or"
                         + " --ignore-column " + heading + " to skip it");
             }
             if (places.size() > 1) {

@@ -147,8 +147,7 @@ final class CsvItems implements Items {
                 }
             } catch (CsvParseException e) {
                 broken = true;
-                return new Item.Refused(
-                        line + 1, "malformed quotes (" + e.getMessage() + "). The rest of the file was not read");
+                return new Item.Refused(line + 1, "unclosed or misplaced quote. The rest of the file was not read");
             }
         }
         return null;

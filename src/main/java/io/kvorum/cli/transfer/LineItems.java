@@ -23,7 +23,7 @@ final class LineItems implements Items {
                 return null;
             }
             if (lines.tooLong(line)) {
-                return refused(line, "the line is longer than the largest possible value");
+                return refused(line, "the line is too long to import");
             }
             String text = Utf8.decodeOrNull(line);
             if (text == null) {

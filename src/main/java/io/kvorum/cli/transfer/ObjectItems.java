@@ -24,9 +24,8 @@ final class ObjectItems extends TreeItems {
             }
             if (token == JsonToken.START_OBJECT) {
                 if (begun && !takesSeveral) {
-                    return lost("unexpected second JSON object. Each field of the first object was read as a key. Use"
-                            + " --format records if each object is one key and its value, or --format object if each"
-                            + " field is a key");
+                    return lost("unexpected second JSON object. Use --format records to import one key per object,"
+                            + " or --format object to import one key per field");
                 }
                 begun = true;
             } else if (token != JsonToken.END_OBJECT) {

@@ -16,6 +16,7 @@ public interface Sink {
 
     /** Some keys had too few replicas. Only a form that can say so may take such keys. */
     default void markIncomplete() throws IOException {
-        throw new IOException("The node returned a partial list, and this file format cannot be marked as partial");
+        throw new IOException(
+                "too few replicas responded to list all keys, and this format cannot record that keys are missing");
     }
 }

@@ -53,8 +53,8 @@ final class WatchChanges implements Consumer<WatchEvent> {
             case STALE -> {
                 if (begun && !stale) {
                     stale = true;
-                    console.tell("The watch was interrupted, so its output may be out of date. Retrying. Cause: "
-                            + event.problem().detail());
+                    console.tell(event.problem().detail().replaceFirst("\\.$", "")
+                            + ". Retrying; the output may be out of date until the watch catches up");
                 }
             }
         }

@@ -83,8 +83,8 @@ public final class WatchCommand extends ClientCommand {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "Output format. \"text\" (default) prints only changes; \"json\" prints every event, one"
-                    + " object per line.")
+            description = "Output format. \"text\" (default) prints key changes; \"json\" also prints status events,"
+                    + " one object per line.")
     private Format format = Format.TEXT;
 
     public WatchCommand(Console console) {

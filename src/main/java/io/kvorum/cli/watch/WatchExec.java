@@ -43,8 +43,9 @@ final class WatchExec implements AutoCloseable {
     void run(WatchEvent change) {
         String word = KeySpelling.of(change.key());
         if (change.key().indexOf('\0') >= 0) {
-            console.tell("Skipped the --exec command for " + word + " because the key contains a NUL character,"
-                    + " which cannot be passed in an environment variable");
+            String encoded = word.substring(word.indexOf('=') + 1);
+            console.tell("Skipped the --exec command for key \"" + encoded + "\" because the key contains a NUL"
+                    + " character, which cannot be passed in an environment variable");
             return;
         }
         KeyEntry entry = change.entry();

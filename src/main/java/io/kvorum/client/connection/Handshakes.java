@@ -69,8 +69,11 @@ public final class Handshakes {
         if (refusal.status() != FailureCode.UNAUTHENTICATED.status() || credentials.certificate() == null) {
             return refusal;
         }
-        String detail = refusal.detail()
-                + ". A client certificate is only accepted over https, and must be issued by a CA in the"
+        // "No credentials" would puzzle somebody who has given a certificate.
+        String said = refusal.detail()
+                .replaceFirst("^No credentials[^.]*", "The node received no token and no trusted client certificate");
+        String detail = said
+                + ". Client certificates require https and must be issued by a CA in the"
                 + " node's tls.authoritiesFile or tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),

@@ -33,7 +33,7 @@ public record Token(String secret) implements Supplier<String> {
         try {
             return new Token(text);
         } catch (IllegalArgumentException e) {
-            throw file.unusable("it does not contain a valid token. " + e.getMessage());
+            throw file.unusable(e.getMessage().replaceFirst("^The ", "the "));
         }
     }
 

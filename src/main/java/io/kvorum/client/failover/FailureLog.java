@@ -8,11 +8,19 @@ import io.kvorum.client.connection.Handshakes;
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** What went wrong in the attempts of one call, and what to tell its caller in the end. */
 public final class FailureLog {
+    /** What Netty puts around the system's words: "finishConnect(..) failed: " and ": localhost/127.0.0.1:8080". */
+    private static final Pattern NETTY_ADDITIONS =
+            Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: [^\\s/:]*/\\S+:\\d+$");
+
     private final KvClientOptions options;
     private final Map<Endpoint, String> troubles = new LinkedHashMap<>();
 
@@ -36,22 +44,23 @@ public final class FailureLog {
         }
     }
 
-    public void add(Endpoint endpoint, String trouble) {
-        troubles.put(endpoint, endpoint + ": " + trouble);
+    /** @param sentence names the endpoint, and has no final period */
+    public void add(Endpoint endpoint, String sentence) {
+        troubles.put(endpoint, sentence);
     }
 
     public void unreachable(Endpoint endpoint, Throwable failure) {
         if (Handshakes.failed(failure)) {
             handshake = failure;
-            add(endpoint, Handshakes.explain(endpoint, failure));
-        } else {
-            add(endpoint, reason(failure));
         }
+        add(endpoint, unsent(endpoint, failure));
     }
 
     public void queueFull(Endpoint endpoint) {
         foundQueueFull = true;
-        add(endpoint, "the client's request queue is full (waitQueue is " + options.waitQueue() + ")");
+        add(
+                endpoint,
+                "The client's request queue for " + endpoint + " is full (waitQueue is " + options.waitQueue() + ")");
     }
 
     public boolean foundQueueFull() {
@@ -61,21 +70,21 @@ public final class FailureLog {
     /**
      * Returns the failure to report when no attempt has succeeded.
      *
-     * @param sentence begins the message if no node has said anything
+     * @param sentence the message if no attempt has left anything to tell
      */
     public KvClientException summary(boolean inDoubt, String sentence, String requestId) {
-        String all = String.join(". ", troubles.values());
+        String all = troubles.isEmpty() ? sentence : String.join(". ", troubles.values());
         if (!inDoubt) {
             return refusal != null
                     ? refusal
-                    : Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, sentence + all + advice())
+                    : Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, all + advice())
                             .from(requestId)
                             .because(handshake));
         }
         if (unknown != null) {
             return unknown;
         }
-        return refusal != null && all.isEmpty()
+        return refusal != null && troubles.isEmpty()
                 ? Exceptions.afterSentWrite(refusal)
                 : Exceptions.unknownOutcome(Failure.ofSentWrite(all).from(requestId));
     }
@@ -89,8 +98,35 @@ public final class FailureLog {
                 : ". Enable batching in KvClientOptions, reduce concurrency, or increase waitQueue";
     }
 
+    /** The sentence about a request that the endpoint has not seen. */
+    public static String unsent(Endpoint endpoint, Throwable failure) {
+        if (Handshakes.failed(failure)) {
+            return "Cannot connect to " + endpoint + ": " + Handshakes.explain(endpoint, failure);
+        }
+        boolean isOutOfReach = failure instanceof SocketException
+                || failure instanceof UnknownHostException
+                || failure instanceof TimeoutException;
+        return (isOutOfReach ? "Cannot reach " : "Cannot send the request to ") + endpoint + ": " + reason(failure);
+    }
+
+    /** The sentence about a request that was sent and got no usable answer. */
+    public static String unanswered(Endpoint endpoint, Throwable failure) {
+        return "Cannot read the response from " + endpoint + ": " + reason(failure);
+    }
+
+    /** The end of a sentence that has already named the endpoint. */
     public static String reason(Throwable failure) {
         String message = failure.getMessage();
-        return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
+        if (message == null || message.isBlank()) {
+            return failure.getClass().getSimpleName();
+        }
+        if (failure instanceof UnknownHostException) {
+            // The JDK says "HOST: REASON", or only "HOST" when it remembers the failure.
+            message = message.contains(" ") ? message.replaceFirst("^\\S+: ", "") : "unknown host";
+        }
+        String words = NETTY_ADDITIONS.matcher(message).replaceAll("");
+        return words.matches("(?s)[A-Z][a-z]+ .*")
+                ? Character.toLowerCase(words.charAt(0)) + words.substring(1)
+                : words;
     }
 }

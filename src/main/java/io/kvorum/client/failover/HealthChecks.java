@@ -218,7 +218,7 @@ public final class HealthChecks {
             for (Watcher watcher : watchers) {
                 watcher.toleratesTrouble &= isWorse;
                 if (isWorse && (!watcher.toleratesTrouble || endpoints.isSilent(endpoint))) {
-                    dismiss(watcher, "the node is sick, so the watch is switching to another node");
+                    dismiss(watcher, "the node is unhealthy");
                 }
             }
             ticking = false;

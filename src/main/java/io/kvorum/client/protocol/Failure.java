@@ -13,13 +13,20 @@ import io.kvorum.failure.FailureCode;
  * @param cause null when the failure is an answer
  */
 public record Failure(String code, int status, String detail, String requestId, Throwable cause) {
+    private static final String SENT_WRITE = "The write was sent and may or may not have been applied. ";
+
     /** A failure the client found itself. */
     public static Failure of(FailureCode code, String detail) {
         return new Failure(code.code(), 0, detail, null, null);
     }
 
     public static Failure ofSentWrite(String why) {
-        return of(FailureCode.OUTCOME_UNKNOWN, "The write was sent and may or may not have been applied. " + why);
+        return of(FailureCode.OUTCOME_UNKNOWN, SENT_WRITE + why);
+    }
+
+    /** The detail without what {@link #ofSentWrite} says about a write, for a read that was sent along with it. */
+    public static String forRead(String detail) {
+        return detail.replace(SENT_WRITE, "");
     }
 
     public Failure from(String request) {

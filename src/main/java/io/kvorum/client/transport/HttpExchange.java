@@ -202,7 +202,7 @@ public final class HttpExchange<T> {
         boolean isBetter = endpoints.isBetter(target, attempt.endpoint);
         if (attempt.abandon == null) {
             if (isBetter && (routing.untried() > 0 || deservesRound())) {
-                attempt.skip("the node is sick");
+                attempt.skip("Skipped " + attempt.endpoint + " because the node is unhealthy");
             } else if (age >= attempt.share && routing.untried() > 0) {
                 attempt.failed(new IOException("no connection within " + attempt.share + " ms"));
             }
@@ -211,7 +211,7 @@ public final class HttpExchange<T> {
             if (payload.canRepeat()
                     && routing.untried() > 0
                     && (isHopeless || age >= attempt.share + attempt.heldMillis)) {
-                attempt.failed(new IOException("no response within " + age + " ms"));
+                attempt.failed(new IOException("nothing arrived within " + age + " ms"));
             }
         } else if (routing.mayHedge()
                 && (isBetter || routing.isOverdue(attempt, target, elapsedMillis(), remainingMillis()))
@@ -269,7 +269,7 @@ public final class HttpExchange<T> {
             after(timeoutMillis, this::deadlinePassed);
             return;
         }
-        KvClientException failure = summary("No endpoint could accept the request. ");
+        KvClientException failure = summary("No node could handle the request");
         if (log().foundQueueFull()) {
             finish();
             timers.after(
@@ -312,8 +312,7 @@ public final class HttpExchange<T> {
             unanswered(
                     attempt,
                     new IOException(
-                            "the response with status " + answer.status()
-                                    + " was truncated or is not a Kvorum response",
+                            "the body is truncated or is not a Kvorum response (status " + answer.status() + ")",
                             e));
             return;
         }
@@ -342,9 +341,10 @@ public final class HttpExchange<T> {
     /** The request was sent and no usable answer came. */
     private void unanswered(Attempt attempt, Throwable cause) {
         endpoints.failed(attempt.endpoint, attempt.sinceNanos);
-        log().add(attempt.endpoint, FailureLog.reason(cause));
+        String trouble = FailureLog.unanswered(attempt.endpoint, cause);
+        log().add(attempt.endpoint, trouble);
         if (attempt == lastSent) {
-            Failure failure = Failure.ofSentWrite(attempt.endpoint + ": " + FailureLog.reason(cause));
+            Failure failure = Failure.ofSentWrite(trouble);
             judge(attempt, Exceptions.unknownOutcome(failure.from(requestId).because(cause)), true);
         } else if (halted) {
             giveUp();
@@ -388,7 +388,7 @@ public final class HttpExchange<T> {
     }
 
     private void deadlinePassed() {
-        String limit = "no response within " + timeoutMillis + " ms";
+        String limit = " within " + timeoutMillis + " ms";
         if (renewal != null) {
             transport.authorization().forget(renewal);
             fail(summary("The request was not sent. Timed out after " + timeoutMillis + " ms waiting for the token"
@@ -397,7 +397,7 @@ public final class HttpExchange<T> {
         }
         for (Attempt attempt : attempts) {
             if (attempt.open) {
-                log().add(attempt.endpoint, limit);
+                log().add(attempt.endpoint, "No response from " + attempt.endpoint + limit);
                 if (attempt.stats.wasHeardSince(attempt.sinceNanos + MILLISECONDS.toNanos(attempt.ageMillis() / 2))) {
                     endpoints.avoid(attempt.endpoint, attempt.sinceNanos);
                 } else {
@@ -409,7 +409,7 @@ public final class HttpExchange<T> {
                 latest == null
                         ? "The request was not sent: it timed out waiting behind an earlier write to the same key,"
                                 + " which may still be applied"
-                        : "No endpoint responded in time. "));
+                        : "No node responded" + limit));
     }
 
     private FailureLog log() {

@@ -385,7 +385,7 @@ public final class HttpTransport {
     }
 
     IOException answerTooLong() {
-        return new IOException("the response is longer than " + options.maxAnswerBytes() + " bytes (maxAnswerBytes)");
+        return new IOException("the body is longer than " + options.maxAnswerBytes() + " bytes (maxAnswerBytes)");
     }
 
     /**

@@ -96,7 +96,7 @@ final class SharedBatch {
                         failRest(
                                 ended.failed()
                                         ? ended.cause()
-                                        : new IOException("the batch response has no result for this call"));
+                                        : new IOException("the result for this request is missing from the batch"));
                     }
                     return Future.succeededFuture(end);
                 });
@@ -187,7 +187,7 @@ final class SharedBatch {
             if (result.body() == null) {
                 call.failed(transport.answerTooLong());
             } else if (status == 0) {
-                call.failed(new IOException("the batch response has a malformed result for this call"));
+                call.failed(new IOException("the batch result for this request is malformed"));
             } else {
                 call.answered(new HttpCall.Answer(status, result.body(), id, null, false));
             }

@@ -183,8 +183,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     }
 
     private void answered(HttpClientResponse response) {
-        response.exceptionHandler(
-                broken -> finish(passing("the stream was interrupted: " + FailureLog.reason(broken), broken)));
+        response.exceptionHandler(broken -> finish(passing(FailureLog.reason(broken), broken)));
         String type = String.valueOf(response.getHeader("Content-Type")).toLowerCase(Locale.ROOT);
         if (response.statusCode() != 200 || !type.startsWith(EVENTS)) {
             readRefusal(response);
@@ -209,7 +208,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     private KvClientException refusal(HttpClientResponse response, Buffer body) {
         if (response.statusCode() == 200) {
             transport.endpoints().failed(endpoint, begunNanos);
-            return passing("the reply is not a Kvorum response (expected an event stream)", null);
+            return passing("the response is not a Kvorum event stream", null);
         }
         HttpCall.Answer answer =
                 new HttpCall.Answer(response.statusCode(), body, response.getHeader("X-Request-Id"), null, false);
@@ -257,14 +256,15 @@ public final class HttpWatch implements WatchTransport.Connection {
     private void unreachable(Throwable failure) {
         if (end == null) {
             transport.endpoints().failed(endpoint, begunNanos);
-            String why =
-                    Handshakes.failed(failure) ? Handshakes.explain(endpoint, failure) : FailureLog.reason(failure);
-            finish(passing(why, failure));
+            String why = request == null || Handshakes.failed(failure)
+                    ? FailureLog.unsent(endpoint, failure)
+                    : FailureLog.unanswered(endpoint, failure);
+            finish(WatchAnswers.passing(why, failure));
         }
     }
 
     private KvClientException passing(String trouble, Throwable cause) {
-        return WatchAnswers.passing(endpoint + ": " + trouble, cause);
+        return WatchAnswers.passing("The watch on " + endpoint + " failed: " + trouble, cause);
     }
 
     private void finish(KvClientException why) {

@@ -282,7 +282,7 @@ class FormatsTest {
                         "{\"key\":\"c\",\"value\":\"3\"}");
         List<String> open = read("key,value\na,1\nb,\"2\nc,3\n");
         assertThat(open).hasSize(2);
-        assertThat(open.get(1)).startsWith("3: malformed quotes");
+        assertThat(open.get(1)).startsWith("3: unclosed or misplaced quote");
     }
 
     @Test

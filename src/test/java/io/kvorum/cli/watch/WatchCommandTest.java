@@ -120,7 +120,7 @@ class WatchCommandTest {
         assertThat(watch.get().err())
                 .containsSubsequence(
                         "exited with status 1 while handling \"put --key=",
-                        "Skipped the --exec command for --key=nul%00");
+                        "Skipped the --exec command for key \"nul%00");
         assertThat(Files.readString(log)).isEqualTo("put|" + key + "|e|$(echo no);conflict|two||delete|two||");
     }
 
