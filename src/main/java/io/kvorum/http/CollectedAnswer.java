@@ -69,7 +69,7 @@ final class CollectedAnswer {
                     FailureCode.INVALID_REQUEST,
                     "The key list exceeds " + MAX_BYTES
                             + " bytes, the limit for HTTP/1.0 over TLS."
-                            + " Use HTTP/1.1 (in nginx, set proxy_http_version 1.1), or paginate with \"limit\" and \"after\"");
+                            + " Paginate with \"limit\" and \"after\", or use HTTP/1.1 (in nginx, set proxy_http_version 1.1)");
         }
         memory.accept(more);
     }

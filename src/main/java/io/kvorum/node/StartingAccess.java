@@ -38,9 +38,9 @@ final class StartingAccess {
                 || (config.namesAccounts() && config.access().required());
         if (hasOthers && asksProof && !access.hasAuthority() && access.signatures() == null) {
             throw new IllegalArgumentException(
-                    "Authentication between nodes is not configured. It is required with accounts or tls.mode=required, because anyone"
-                            + " could otherwise read and write by posing as a member. Configure TLS with tls.authoritiesFile on all nodes, or"
-                            + " give them the same access.clusterSecretFile (generate a secret with \"openssl rand -hex 32\")");
+                    "Authentication between nodes is required when you use accounts or tls.mode=required."
+                            + " Without it, anyone could pose as a member. Set up TLS with tls.authoritiesFile on all nodes, or"
+                            + " give them the same access.clusterSecretFile. To generate a secret, run \"openssl rand -hex 32\"");
         }
     }
 

@@ -72,9 +72,9 @@ class RequestParsersTest {
     void the_refusal_of_a_parameter_names_the_accepted_ones() {
         assertThatThrownBy(() -> QueryParameters.parse("timeout=1", NAMES))
                 .hasMessage(
-                        "The query parameter \"timeout\" is not known to this endpoint. Valid parameters: w, timeoutMs, returnBody");
+                        "The query parameter \"timeout\" is not known. Valid parameters: w, timeoutMs, returnBody");
         assertThatThrownBy(() -> QueryParameters.parse("a=1", List.of()))
-                .hasMessageEndingWith("which takes no parameters");
+                .hasMessageEndingWith("This endpoint takes no parameters");
     }
 
     @ParameterizedTest

@@ -121,7 +121,7 @@ class NodeProofTest {
         with(authority.node("node1")).startUnmet("node1");
 
         assertThat(look(authority.node("node2")).status()).as("a new node").isEqualTo(200);
-        assertNoNode(authority.node("till"), "till", 403, "was used by a client account");
+        assertNoNode(authority.node("till"), "till", 403, "former client account");
         assertNoNode(authority.node("revoked"), "revoked", 401, "has been revoked");
         assertNoNode(authority.node("expired"), "expired", 401, "expired at");
         assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "no host");
@@ -130,14 +130,14 @@ class NodeProofTest {
                         .addSanDnsName("app")),
                 "node1",
                 403,
-                "was used by a client account");
+                "former client account");
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.gateway.auth.ClientNames")) {
             new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
             eventually(() -> log.all().toString().contains("common name till"));
         }
         eventually(() -> look(ops).status() == 401);
-        assertNoNode(authority.node("till"), "till", 401, "was used by a client account");
+        assertNoNode(authority.node("till"), "till", 401, "former client account");
     }
 
     @Test
@@ -166,9 +166,9 @@ class NodeProofTest {
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", authority.node("node2")).status()).isEqualTo(200);
-        assertThat(lookAs("node1", authority.node("node2")).text()).contains("name different nodes");
-        assertThat(lookAs("node1", authority.client("all")).text()).contains("is not a valid node certificate");
-        assertThat(lookAs("node1", clients.node("all")).text()).contains("is not a valid node certificate");
+        assertThat(lookAs("node1", authority.node("node2")).text()).contains("does not match its certificate");
+        assertThat(lookAs("node1", authority.client("all")).text()).contains("cannot identify a node");
+        assertThat(lookAs("node1", clients.node("all")).text()).contains("cannot identify a node");
         assertThat(ask(shared, "GET", "/internal/fetch/k", null, InternalHeaders.NODE, "node2")
                         .text())
                 .contains("is not in node1's member list");
@@ -184,7 +184,7 @@ class NodeProofTest {
         with(shared, "tls.nodeCommonName=all").startUnmet("node1");
 
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
-        assertThat(lookAs("node2", shared).text()).contains("was used by a client account");
+        assertThat(lookAs("node2", shared).text()).contains("former client account");
     }
 
     @Tag("long")

@@ -136,8 +136,8 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "The sender presented no node certificate. Give it a certificate from the cluster's CA that allows serverAuth and"
-                        + " clientAuth and has the node id as its common name, or give all nodes the same access.clusterSecretFile"
+                ? "The sender presented no node certificate. It needs one from the cluster's CA, with the node id as the common name"
+                        + " and both serverAuth and clientAuth allowed. Alternatively, give all nodes the same access.clusterSecretFile"
                 : "The sender presented no node credentials that this node accepts. Configure both nodes with the same"
                         + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
     }

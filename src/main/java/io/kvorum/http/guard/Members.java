@@ -29,9 +29,9 @@ final class Members {
         if (named != null && !named.equals(id)) {
             throw node.lacks(
                     Need.OF_MEMBERS,
-                    " because its request and its certificate name different nodes."
-                            + " The certificate's common name must match node.id,"
-                            + " unless all nodes have the same access.clusterSecretFile");
+                    " because the node id in its request does not match its certificate."
+                            + " Use a certificate with node.id as its common name,"
+                            + " or give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         // A node that knows no members yet answers nothing but that.

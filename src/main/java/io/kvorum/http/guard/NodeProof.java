@@ -59,8 +59,8 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "its issuer, key usage or common name is wrong. Use a certificate from a CA in tls.authoritiesFile that allows"
-                            + " serverAuth and clientAuth and whose only common name is the node id or tls.nodeCommonName."
+                    "its issuer, key usage or common name is wrong. It must be issued by a CA in tls.authoritiesFile and allow"
+                            + " serverAuth and clientAuth. Its only common name must be the node id or tls.nodeCommonName."
                             + " Alternatively, give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
@@ -73,8 +73,8 @@ final class NodeProof {
                     ? takenAlthoughAccount(id, known)
                     : because(
                             certified,
-                            "its common name is or was used by a client account. If the certificate is for a new node,"
-                                    + " choose a different node id");
+                            "its name belongs to a current or former client account."
+                                    + " If this is a new node, choose a different node id");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
             return because(certified, "its subject alternative names include no host name or IP address");
@@ -86,7 +86,7 @@ final class NodeProof {
     }
 
     private static Optional<String> because(Certified certified, String why) {
-        return Optional.of("The certificate " + certified.subject() + " is not a valid node certificate: " + why);
+        return Optional.of("The certificate " + certified.subject() + " cannot identify a node: " + why);
     }
 
     private static boolean isListed(String id, TlsState connection, Topology known) {

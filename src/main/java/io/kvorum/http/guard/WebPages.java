@@ -67,8 +67,8 @@ public final class WebPages {
                     FailureCode.FOREIGN_HOST,
                     "The console is not served at the host name "
                             + request.authority().host()
-                            + " because authentication is not required on this node. Use an IP address or localhost, enable accounts, or"
-                            + " list the node's host names in http.hosts (the API then rejects all other names)"
+                            + " because this node allows anonymous access. Use an IP address or localhost, enable accounts, or"
+                            + " add the name to http.hosts. Setting http.hosts also restricts the API to the listed names"
                             + BEHIND_A_PROXY);
         }
     }

@@ -331,10 +331,10 @@ public final class PeerGate {
         boolean alone = members != null && members.members().size() == 1;
         boolean isNew = members != null && callerOrNull != null && !members.isMember(callerOrNull);
         return "Replication settings differ: " + node + " has " + placement + ", but " + caller + " has " + theirs
-                + ". quorum.n and cluster.vnodes must be the same on all nodes of a cluster. "
+                + ". quorum.n and cluster.vnodes must be the same on all nodes. "
                 + (alone
-                        ? "Since " + node + " is the only member so far, restart it with \"" + flags(theirs)
-                                + "\" and keep these flags for later starts"
+                        ? "The cluster has only one member so far, so you can restart " + node + " with \"" + flags(theirs)
+                                + "\". Use these flags from then on"
                         : "Restart the new node with "
                                 + (isNew ? "\"" + flags(placement) + "\"" : "the existing cluster's settings"));
     }

@@ -46,7 +46,7 @@ public record ConnectionLimits(int open, int reserved, String shortage, boolean 
                 (int) left,
                 reserved,
                 "limits.connections is " + configured + ", but this process may open only " + descriptors
-                        + " files and sockets, so the node accepts at most " + left
+                        + " files and sockets. The node therefore accepts at most " + left
                         + " connections. Raise the open file limit to at least "
                         + (configured + RESERVED + OWN + (hasTable ? Descriptors.ofTable(Long.MAX_VALUE) : 0))
                         + " (ulimit -n, LimitNOFILE in systemd, --ulimit nofile in Docker), or lower limits.connections.",

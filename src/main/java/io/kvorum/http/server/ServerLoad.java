@@ -44,9 +44,7 @@ public final class ServerLoad {
         this.followers = new FollowerLimit(config.followers());
         this.connectedFollowers = followers.part(
                 limits.followers(),
-                (limits.shortage() == null ? "increase limits.connections" : "increase the open file limit (ulimit -n)")
-                        + ". Watches and long polls may use at most three quarters of the node's " + limits.open()
-                        + " connections");
+                limits.shortage() == null ? "increase limits.connections" : "increase the open file limit (ulimit -n)");
         if (limits.serious()) {
             LOG.warn(limits.shortage());
         } else if (limits.shortage() != null) {

@@ -254,7 +254,7 @@ final class ClusterMembers implements Members.Ports {
         for (Level known : Level.values()) {
             if (known.number() == level) {
                 LEVELS.info(
-                        "All members support protocol level {}, so this node now uses it. New in this level: {}",
+                        "Upgraded to protocol level {}, which all members now support. What this enables: {}",
                         level,
                         known.added());
             }

@@ -120,8 +120,8 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public Future<Void> discardReservedKeys() {
         LOG.info(
-                "This node is no longer a Paxos voter. Removing its copies of reserved keys (keys managed by Paxos), which the"
-                        + " current voters now hold");
+                "This node is no longer a Paxos voter. Removing its copies of Paxos-managed keys."
+                        + " The current voters now hold them");
         return storage.discardReservedKeys();
     }
 

@@ -17,7 +17,7 @@ public final class ReplicationMeters implements ReplicationListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.replication");
     private static final String REPAIRS = "Records repaired on a replica by read repair or anti-entropy";
 
-    private static final String ROUNDS = "Paxos rounds for conditional writes and other requests on Paxos-managed keys";
+    private static final String ROUNDS = "Paxos rounds, including those for conditional writes";
 
     private final MeterRegistry registry;
     private final Map<Kind, Map<Result, Counter>> requests = new EnumMap<>(Kind.class);
@@ -179,8 +179,8 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
         } else {
             LOG.info(
-                    "Removed {} tombstones older than tombstones.keepSeconds. More can be removed once every member has confirmed"
-                            + " that it holds no older writes to the deleted keys. Still waiting for {}",
+                    "Removed {} tombstones older than tombstones.keepSeconds. Waiting for confirmation from {}"
+                            + " before removing more",
                     count,
                     String.join(", ", silent));
         }
@@ -194,8 +194,8 @@ public final class ReplicationMeters implements ReplicationListener {
                             + " deleted while it was offline");
         } else {
             LOG.warn(
-                    "This node cannot finish checking its outdated data for deleted keys without {}. Make sure that"
-                            + " every member is running and has free space",
+                    "This node needs a response from {} to find out which keys were deleted while it was offline."
+                            + " Make sure that every member is running and has free space",
                     String.join(", ", awaited));
         }
     }

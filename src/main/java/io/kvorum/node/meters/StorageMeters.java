@@ -63,7 +63,7 @@ public final class StorageMeters implements StorageListener {
                 .baseUnit("bytes")
                 .register(registry);
         Gauge.builder("kvorum.snapshot.age", this, metrics -> metrics.snapshotAgeSeconds())
-                .description("Time since the last snapshot (or startup). Resets if no snapshot is needed")
+                .description("Time since the last snapshot or startup. Skipping an unneeded snapshot also resets it")
                 .baseUnit("seconds")
                 .register(registry);
     }

@@ -28,8 +28,8 @@ public final class TransferMeters implements TransferListener {
                 .register(registry);
         Gauge.builder("kvorum.transfer.pending", view, shown -> shown.isTransferring() ? 1 : 0)
                 .description(
-                        "1 while this node is joining, the layout is changing, or some reads are blocked by startup or a"
-                                + " key range transfer")
+                        "1 while this node is joining, taking part in a layout change, or not yet able to serve"
+                                + " all its key ranges")
                 .register(registry);
     }
 
@@ -37,16 +37,16 @@ public final class TransferMeters implements TransferListener {
     public void behind(Life remembered) {
         losses.increment();
         LOG.warn(
-                "This node has lost data: its disk was replaced, rolled back or corrupted, and no longer matches the state that other"
-                        + " members last saw (state id {}). The node will copy its key ranges from the other replicas automatically, and will not serve"
-                        + " reads for them until the copy is complete",
+                "This node has lost data: its disk was replaced, rolled back or corrupted."
+                        + " The node will copy its keys from the other replicas automatically."
+                        + " It will not serve reads for them until the copy is complete. Last state seen by other members: {}",
                 remembered);
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
-                "Copying {}% of the key space to this node (membership epoch {}). The transfer must complete from {} of these nodes: {}",
+                "Copying {}% of the key space to this node (membership epoch {}). Data is needed from at least {} of these nodes: {}",
                 String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), needed, String.join(", ", sources));
     }
 

@@ -254,12 +254,12 @@ public final class Discovery {
             unhurried.tryComplete();
         }
         String founders = arrival.needsAllFounders()
-                ? "all nodes in cluster.peers are ready"
-                : "a majority of cluster.peers are running and all running peers are ready";
+                ? "all nodes in cluster.peers"
+                : "a majority of cluster.peers";
         report(
                 (arrival.join() == null
-                                ? "Waiting for peers. If they already have a cluster, this node will join it."
-                                        + " Otherwise, a new cluster will form once " + founders + ". "
+                                ? "Waiting for peers before joining or forming a cluster."
+                                        + " Forming a new cluster requires " + founders + ". Peer status: "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());
