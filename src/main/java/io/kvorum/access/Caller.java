@@ -60,10 +60,12 @@ public record Caller(Kind kind, String name, Rights rights) {
                 && (conflicts == ConflictPolicy.SIBLINGS
                         || WriteRequest.returnsValue(options)
                         || WriteRequest.needsRounds(options))) {
+            String writes = WriteRequest.needsRounds(options)
+                    ? "Conditional and atomic writes"
+                    : conflicts == ConflictPolicy.SIBLINGS ? "Writes that keep siblings" : "Writes with returnBody";
             throw lacks(
                     Rights.READ,
-                    " for this key. This write requires it because the response could reveal stored data (as with"
-                            + " conditional writes, \"add\", \"take\", returnBody, or conflicts=siblings)");
+                    " for this key. " + writes + " require read permission because they can reveal stored data");
         }
     }
 

@@ -168,7 +168,8 @@ public final class VertxBus implements Bus {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return new KvorumException(
                     FailureCode.NOT_READY,
-                    "The node is starting or stopping (" + address + " is not running). Try again");
+                    "The node is starting or stopping, so the event bus address " + address
+                            + " has no handler. Try again");
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }

@@ -125,12 +125,21 @@ public final class TokenCreateCommand implements Runnable {
                                 + ". Choose another name, or first run \"kvorum token revoke " + name + "\"");
             }
             requireFreeSubject(before, account);
+            requireFreeCommonName(before, account);
             return account;
         });
         if (token != null) {
             console.println(token);
         }
         explain(account, file.path(), isFirst);
+    }
+
+    private void requireFreeCommonName(Accounts before, Account account) {
+        Account other = commonName == null ? null : before.ofCertificate(commonName);
+        if (other != null && !other.name().equals(name) && !other.name().equals(account.retiredName())) {
+            throw new IllegalArgumentException("No account was created. The account \"" + other.name()
+                    + "\" already uses this common name. Choose another common name");
+        }
     }
 
     /** An account that has ended keeps its subject, whose JWTs would otherwise get the rights that they claim. */
@@ -239,8 +248,8 @@ public final class TokenCreateCommand implements Runnable {
     private String howToLogIn() {
         if (jwtSubject != null) {
             return "The account has no token; clients pass their JWT with --token-file. Every node must have"
-                    + " jwt.keysFile set and run version 0.3.0 or later, because older versions would reject the"
-                    + " entire accounts file.";
+                    + " jwt.keysFile set and run version 0.3.0 or later. Older versions reject an accounts file"
+                    + " that contains a JWT account.";
         }
         return commonName == null
                 ? "The token is shown only once; clients pass it with KVORUM_TOKEN or --token-file."

@@ -131,13 +131,15 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private void toDirectory() {
-        if (directory.isEmpty() || !file.equals(STANDARD_OUTPUT)) {
-            throw usage(
-                    "--dir requires a directory name. Omit FILE, because the backup is named automatically");
+        if (directory.isEmpty()) {
+            throw usage("--dir requires a directory name");
+        }
+        if (!file.equals(STANDARD_OUTPUT)) {
+            throw usage("FILE cannot be combined with --dir, which names the backup automatically");
         }
         if (partial) {
-            throw usage("--partial cannot be combined with --dir, because a partial backup could rotate out a complete"
-                    + " one. Specify FILE instead");
+            throw usage("--partial cannot be combined with --dir, because a partial backup could replace a complete one."
+                    + " Specify FILE instead");
         }
         int count = Objects.requireNonNullElse(keep, DEFAULT_KEEP);
         if (count < 1) {

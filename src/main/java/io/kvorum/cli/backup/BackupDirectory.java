@@ -94,7 +94,7 @@ final class BackupDirectory {
                 .toList();
         String lead = paths.size() == 1
                 ? "the newest backup is "
-                : "the newest backup may not be the right one to restore, so each of these will be verified: ";
+                : doubt(backups) + ". Verifying ";
         console.tell(lead + String.join(", ", paths));
         return paths;
     }
@@ -107,7 +107,7 @@ final class BackupDirectory {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "more than half of the keys disappeared between backups, so you may want an older backup";
+            return "the key count dropped by more than half between backups";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the directory contains backups of different clusters, or of a cluster that was recreated"
@@ -226,9 +226,9 @@ final class BackupDirectory {
                 .skip(1)
                 .filter(backup -> !expired.contains(backup))
                 .forEach(backup ->
-                        warn.accept("more than half of the keys disappeared after " + backup.name() + ", which holds "
-                                + Writing.keys(backup.keys()) + ". That backup is kept; delete it if the keys were"
-                                + " removed on purpose"));
+                        warn.accept("the key count has dropped by more than half since " + backup.name() + " ("
+                                + Writing.keys(backup.keys()) + ") was taken. Keeping that backup; delete it if the"
+                                + " keys were removed on purpose"));
         warnOfOtherOrigins(older, added, warn);
     }
 

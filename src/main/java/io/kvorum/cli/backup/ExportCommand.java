@@ -113,9 +113,8 @@ public final class ExportCommand extends ClientCommand {
         String firstNow = ExportRun.firstKey(cluster, prefix);
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
-                    .tell("warning: " + file
-                            + " is missing keys that sort before its first entry."
-                            + " If the export was started with a different --prefix, export again without --resume");
+                    .tell("warning: the cluster has keys that sort before the first key in " + file
+                            + ", and --resume skipped them. To include them, export again without --resume");
         }
     }
 

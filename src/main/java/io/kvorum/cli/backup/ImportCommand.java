@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Import keys from a file. Safe to repeat.",
         exitCodeList = {
             "0:all keys were written, except expired ones",
-            "1:the file cannot be read or parsed, or some entries were rejected. If the error code is not_taken,"
-                    + " all other entries were imported",
+            "1:the file cannot be read or parsed, or some entries were rejected (error code \"not_taken\") and the"
+                    + " rest were imported",
             ExitStatusHelp.USAGE,
             "5:the cluster stopped accepting writes; some may have been applied. Run the import again"
         },
@@ -80,7 +80,9 @@ public final class ImportCommand extends ClientCommand {
             description = "Accept \"kvorum list\" or etcdctl output that is incomplete or was cut off by --limit.")
     private boolean partial;
 
-    @Option(names = "--empty-values", description = "Accept etcd output without values, and store empty values.")
+    @Option(
+            names = "--empty-values",
+            description = "Accept etcd output that contains only keys, and import each key with an empty value.")
     private boolean emptyValues;
 
     public ImportCommand(Console console) {

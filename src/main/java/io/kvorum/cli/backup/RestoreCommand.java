@@ -55,9 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys, using conditional writes so that concurrent writes are not"
-                    + " overwritten. As after any conditional write, each restored key is then available only while a"
-                    + " majority of its replicas are up.")
+            description = "Restore only missing keys, without overwriting concurrent writes. This uses conditional"
+                    + " writes, so reading or writing a restored key will require a majority of its replicas.")
     private boolean missingOnly;
 
     @Option(
@@ -104,7 +103,7 @@ public final class RestoreCommand extends ClientCommand {
             long unused = backup.verify();
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
-                        "Nothing was written, because the backup is partial (use --partial to restore it anyway)");
+                        "Nothing was written. Restoring this backup requires --partial");
             }
         }
     }
@@ -150,8 +149,8 @@ public final class RestoreCommand extends ClientCommand {
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
                     "Cannot check that the cluster is empty, because this account can read only some keys."
-                            + " Nothing was written. Use an account created with --read '' --write '', choose a"
-                            + " --prefix that this account can read, or add --overwrite to skip the check");
+                            + " Nothing was written. Use an account with access to all keys, or a narrower --prefix."
+                            + " To skip the check, add --overwrite");
         }
     }
 

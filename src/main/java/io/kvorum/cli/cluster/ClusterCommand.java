@@ -165,8 +165,8 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Make the current members the Paxos voters (the nodes that decide conditional writes). Use this to"
-                        + " resume conditional writes after a majority of the voters has been lost.",
+                "Make the current members the Paxos voters, which decide conditional writes. Use this to recover"
+                        + " after losing a majority of the voters.",
                 "First make sure that all former members are stopped and will never be restarted with their old data."
                         + " Otherwise, two conflicting conditional writes could both succeed."
             },

@@ -136,10 +136,18 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but its progress on " + member.getString("id") + " cannot be checked. "
-                                + failure.detail());
+                        "The change was made, but its progress on " + member.getString("id") + " cannot be checked"
+                                + reason(failure));
             }
         }
+    }
+
+    /** Ends the sentence. Which permission is needed does not matter to a caller whom the member does not know. */
+    private static String reason(KvClientException failure) {
+        return failure.status() == FailureCode.UNAUTHENTICATED.status()
+                ? " because authentication failed. "
+                        + failure.detail().replaceFirst("\\. The request needs the \\w+ permission$", "")
+                : ". " + failure.detail();
     }
 
     static boolean isLasting(KvClientException failure) {

@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
         description = {
             "Change N, W, R, zones or members without downtime.",
             "The nodes copy keys to their new replicas, then switch to the new layout. The command is safe"
-                    + " to repeat. It fails if a node is down or a new node has not been started with --join; with"
-                    + " --wait, it keeps retrying instead."
+                    + " to repeat. All nodes must be up, and new nodes must be started with --join."
+                    + " With --wait, the command retries until they are ready."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -81,15 +81,15 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "ID,ID",
-            description = "Like --members, but only removes nodes. IDs that are not in the cluster are ignored.")
+            description = "Keep these members and remove all others. IDs that are not in the cluster are ignored.")
     private String keep;
 
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the currently deployed nodes (id=host:port,...), for use in deployment scripts."
-                    + " If --keep includes all of them, there is nothing to remove, so the cluster is not contacted."
-                    + " A missing file means that no nodes are deployed yet; its directory must exist.")
+            description = "Exit without contacting the cluster if --keep includes every node listed in FILE. Intended"
+                    + " for deployment scripts. FILE contains comma-separated id=host:port entries. A missing FILE is"
+                    + " treated as empty, but its parent directory must exist.")
     private String peersFile;
 
     @Option(
@@ -138,8 +138,8 @@ public final class SetCommand extends ClientCommand {
                             RawClient.http(session.vertx(), servers).cancelMove()));
             show(
                     view,
-                    "No change is in progress now. Current layout: " + LayoutText.layout(view.getJsonObject("present"))
-                            + ".");
+                    "Cancelled any pending layout change. Current layout: "
+                            + LayoutText.layout(view.getJsonObject("present")) + ".");
             return;
         }
         ask(patient(), (session, servers) -> {
@@ -159,7 +159,8 @@ public final class SetCommand extends ClientCommand {
         wait.check();
         boolean namesChange = Stream.of(n, w, r, zones, members, keep).anyMatch(Objects::nonNull);
         if (cancel && (namesChange || dryRun || wait.isWanted())) {
-            throw usage("--cancel cannot be combined with a change, --dry-run or --wait");
+            throw usage("--cancel cannot be combined with --n, --w, --r, --zones, --members, --keep,"
+                    + " --dry-run or --wait");
         }
         if (!cancel && !namesChange) {
             throw usage("Specify what to change (--n, --w, --r, --zones, --members or --keep), or use --cancel");

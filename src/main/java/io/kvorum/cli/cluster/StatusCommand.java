@@ -131,7 +131,7 @@ public final class StatusCommand extends ClientCommand {
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         return silence != null && silence.contains("set the clocks")
-                ? "It is so far off that this node and the node you queried reject each other's requests."
+                ? "It is so far off that the node you queried cannot communicate with " + node.getString("id") + "."
                 : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 

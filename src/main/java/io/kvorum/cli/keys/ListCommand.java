@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the list may be incomplete because too few replicas responded (only with --partial)",
-            "4:a node runs an older version that does not support listing keys, --delimiter or --partial",
+            "4:a node runs an older version that cannot list keys, or does not support --delimiter or --partial",
             "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {

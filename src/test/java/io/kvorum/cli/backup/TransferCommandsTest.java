@@ -235,7 +235,7 @@ class TransferCommandsTest {
         kvorum("export", whole.toString(), "--prefix", "none").succeeded();
         assertThat(whole).isEmptyFile();
         kvorum("export", part.toString(), "--prefix", "k0001").succeeded();
-        assertThat(kvorum("export", part.toString(), "--resume").err()).contains("is missing keys");
+        assertThat(kvorum("export", part.toString(), "--resume").err()).contains("--resume skipped them");
     }
 
     @Test
