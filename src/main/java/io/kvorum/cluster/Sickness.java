@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** Why a running node serves badly or not at all. */
 public enum Sickness {
-    ISOLATED("cannot reach a majority of the members. Check the network and that the other members are running"),
+    ISOLATED("cannot reach a majority of the members. Check that the other members are running and reachable"),
     DISK_HUNG("cannot complete writes because its disk is not responding. Check the device"),
     DISK_FULL("is rejecting writes because its disk is full. Free up disk space or delete keys"),
     MEMORY_FULL("is rejecting writes because its memory is full. Give it more memory or delete keys"),

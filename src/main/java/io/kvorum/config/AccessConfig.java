@@ -20,8 +20,8 @@ public record AccessConfig(
             "access.accountsFile", "The accounts file written by \"kvorum token\". Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "File with a shared secret (at least 32 characters) that lets nodes authenticate each other without"
-                    + " certificates. Secrets on additional lines are also accepted.");
+            "File with a secret (at least 32 characters) for authenticating nodes without certificates. A node"
+                    + " uses the first line, and accepts any line from its peers.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),

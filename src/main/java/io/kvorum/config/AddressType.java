@@ -52,7 +52,8 @@ final class AddressType extends ConfigType<String> {
             if (!Address.isWildcard(address.host()) && address.port() > 0) {
                 return address;
             }
-            complaint.add(suffix, show(text), RANGE);
+            String fault = address.port() == 0 ? "the port cannot be 0" : "the host cannot be a wildcard";
+            complaint.add(suffix, show(text), "a reachable address; " + fault);
         } catch (IllegalArgumentException e) {
             complaint.add(suffix, show(text) + " (" + e.getMessage() + ")", "host:port");
         }
@@ -76,7 +77,7 @@ final class AddressType extends ConfigType<String> {
 
     @Override
     String expected() {
-        return RANGE + " or null";
+        return "a host:port string or null";
     }
 
     @Override

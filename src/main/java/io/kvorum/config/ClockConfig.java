@@ -12,8 +12,8 @@ public record ClockConfig(long maxSkewMs) {
             10_000,
             1,
             86_400_000,
-            "Maximum clock difference between nodes. Beyond this, a node uses the majority's time and stops purging"
-                    + " deleted data.");
+            "Maximum clock difference between nodes. A node that exceeds it follows the other members' clocks and"
+                    + " stops purging deleted data.");
 
     static ClockConfig from(Settings settings) {
         return new ClockConfig(settings.get(MAX_SKEW));

@@ -61,8 +61,8 @@ public record ClusterConfig(
             "cluster.founders",
             new ChoiceType<>(Founders.class),
             Founders.MAJORITY,
-            "How many nodes in cluster.peers must be online to form a new cluster. Use \"all\" if the list may grow, so"
-                    + " that new nodes cannot form a second cluster during an outage.");
+            "Whether forming a new cluster requires all nodes in cluster.peers or only a majority. Use \"all\" in"
+                    + " production, to avoid accidentally forming a second cluster.");
 
     public ClusterConfig {
         Objects.requireNonNull(name, "name");

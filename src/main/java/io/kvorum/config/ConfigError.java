@@ -23,6 +23,9 @@ public record ConfigError(String path, String source, String found, String expec
     /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
     static final String HAS = "has ";
 
+    /** Starts a {@code found} that says why a value is wrong which would be right elsewhere. */
+    static final String IS = "is ";
+
     public ConfigError {
         Objects.requireNonNull(path, "path");
         Objects.requireNonNull(source, "source");
@@ -33,6 +36,9 @@ public record ConfigError(String path, String source, String found, String expec
     /** One line, the source first, as compilers do and editors understand. */
     @Override
     public String toString() {
+        if (found.equals(TOO_MANY)) {
+            return problem(found);
+        }
         return source.equals(DEFAULT_SOURCE) ? problem(found + " (the default)") : source + ": " + problem(found);
     }
 
@@ -40,7 +46,7 @@ public record ConfigError(String path, String source, String found, String expec
         int end = expected.indexOf("; ");
         String wanted = end < 0 ? expected : expected.substring(0, end);
         String hint = expected.substring(wanted.length());
-        if (found.startsWith(HAS)) {
+        if (found.startsWith(HAS) || found.startsWith(IS)) {
             return path + " " + got + "; expected " + expected;
         }
         return switch (found) {

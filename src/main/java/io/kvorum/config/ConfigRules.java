@@ -157,10 +157,10 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String expected = "unique; this node is also named " + own + by(settings, NodeConfig.ID)
-                        + " but has a different address. If the entry refers to this node, make its address match"
-                        + " http.advertised";
-                errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
+                String found = ConfigError.IS + "this node's id, " + ConfigType.show(own) + by(settings, NodeConfig.ID)
+                        + ", but the address differs";
+                String expected = "another id, or the address in http.advertised";
+                errors.add(new ConfigError(path + ".id", source, found, expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
             }
@@ -176,7 +176,7 @@ final class ConfigRules {
 
     private static void reportOwnAddress(
             String text, String path, ConfigField<?> field, Settings settings, List<ConfigError> errors) {
-        String expected = "another node's address; that address is this node's own";
+        String expected = "another node's address; a node cannot connect to itself";
         errors.add(new ConfigError(path, settings.source(field, path), ConfigType.show(text), expected));
     }
 

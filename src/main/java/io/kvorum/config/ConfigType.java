@@ -56,6 +56,11 @@ abstract class ConfigType<T> {
     }
 
     private static String shorten(String text) {
-        return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "...";
+        if (text.length() <= MAX_SHOWN) {
+            return text;
+        }
+        return text.startsWith("\"")
+                ? text.substring(0, MAX_SHOWN - 1) + "\"..."
+                : text.substring(0, MAX_SHOWN) + "...";
     }
 }

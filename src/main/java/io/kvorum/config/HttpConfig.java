@@ -72,15 +72,16 @@ public record HttpConfig(
             "http.transport",
             new ChoiceType<>(SocketTransport.class),
             SocketTransport.AUTO,
-            "Socket I/O implementation; \"auto\" tries io_uring, then epoll, then Java NIO. Selecting io_uring also"
-                    + " affects the write-ahead log. Embedded nodes use the application's transport.");
+            "Socket I/O implementation; \"auto\" tries io_uring, then epoll, then Java NIO. The write-ahead log"
+                    + " uses io_uring when sockets do. Embedded nodes use the application's transport.");
 
     static final ConfigField<List<String>> HOSTS = ConfigField.of(
             "http.hosts",
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
-            "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host are"
-                    + " always allowed. If empty, only the web console checks Host, and only when authentication is off.");
+            "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host"
+                    + " are always allowed. An empty list disables the check, except for the web console when"
+                    + " authentication is off.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

@@ -32,8 +32,8 @@ public record JwtConfig(String keysFile, String issuer, String audience, String 
             "jwt.rightsClaim",
             TEXT,
             "kvorum",
-            "The claim that lists permissions, such as read:shop/ and monitor. Use dots for nested claims; names"
-                    + " containing dots also work.");
+            "The claim that lists permissions, such as \"read:shop/\". Accepts a claim name or a path like"
+                    + " realm_access.roles.");
 
     static final JwtConfig DEFAULT = new JwtConfig(
             KEYS_FILE.defaultValue(), ISSUER.defaultValue(), AUDIENCE.defaultValue(), RIGHTS_CLAIM.defaultValue());

@@ -83,8 +83,8 @@ public record LimitsConfig(
             20_000,
             1,
             1_000_000,
-            "Maximum open connections, capped by the open file limit. Beyond this, only peers and health probes are"
-                    + " served.");
+            "Maximum open connections, capped by the open file limit. At the maximum, only peers and health probes"
+                    + " are served.");
 
     static final ConfigField<Long> FOLLOWERS = ConfigField.integer(
             "limits.followers",
@@ -100,8 +100,8 @@ public record LimitsConfig(
             268_435_456,
             8192,
             1_099_511_627_776L,
-            "Memory limit for tracking watched keys (about 450 bytes each), capped at 1/16 of the heap. The change"
-                    + " buffer may use 50% more.");
+            "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Buffered events may"
+                    + " use another 50% of this limit.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
@@ -130,8 +130,8 @@ public record LimitsConfig(
             33_554_432,
             0,
             1_099_511_627_776L,
-            "Writes are rejected when free disk space falls below this reserve; deletes may use half of it. Keep it"
-                    + " larger than snapshot.json, because truncating the log requires a new snapshot.");
+            "Free disk space below which writes are rejected. Deletes may use half of this reserve. Keep it larger"
+                    + " than snapshot.json, so that a new snapshot fits.");
 
     static LimitsConfig from(Settings settings) {
         return new LimitsConfig(

@@ -43,7 +43,8 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
             DEFAULT_SLOW_MS,
             0,
             3_600_000,
-            "Log a warning for key requests that take this long, regardless of log.requests. Use 0 to disable.");
+            "Log a warning for reads and writes that take at least this long, regardless of log.requests. Use 0 to"
+                    + " disable.");
 
     public LogConfig {
         Objects.requireNonNull(level, "level");

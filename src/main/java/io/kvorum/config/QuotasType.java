@@ -79,10 +79,11 @@ final class QuotasType extends ConfigType<List<Quota>> {
         Set<String> seen = new HashSet<>();
         for (Quota quota : quotas) {
             String prefix = quota.prefix();
-            if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)
-                    || prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
-                String expected = "at most " + LimitsConfig.LONGEST_KEY + " bytes of UTF-8";
-                complaint.add("", ConfigError.HAS + "an invalid prefix " + show(prefix), expected);
+            if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)) {
+                complaint.add("", ConfigError.HAS + "an invalid prefix " + show(prefix), "valid Unicode text");
+            } else if (prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
+                String found = ConfigError.HAS + "a prefix that is too long, " + show(prefix);
+                complaint.add("", found, "at most " + LimitsConfig.LONGEST_KEY + " bytes");
             } else if (!seen.add(prefix)) {
                 complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "only one");
             } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MOST_BYTES)) {

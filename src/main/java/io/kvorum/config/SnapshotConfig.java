@@ -12,8 +12,7 @@ public record SnapshotConfig(int intervalSeconds) {
             60,
             1,
             86_400,
-            "How often to check whether a snapshot is needed (the log has outgrown the data, many records were"
-                    + " removed, or disk space is low). Longer intervals slow startup.");
+            "How often to check whether a snapshot is needed. A longer interval can make startup slower.");
 
     static SnapshotConfig from(Settings settings) {
         return new SnapshotConfig(settings.intOf(INTERVAL));

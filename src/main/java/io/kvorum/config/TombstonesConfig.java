@@ -16,8 +16,8 @@ public record TombstonesConfig(long keepSeconds) {
             864_000,
             0,
             3_153_600_000L,
-            "Age at which a tombstone may be purged, once no member holds an older version; 0 keeps"
-                    + " tombstones forever. A nearly full node purges earlier. Must match on all members.");
+            "How long to keep tombstones; 0 means forever. They are kept longer if a member still has an older"
+                    + " version. A nearly full node purges earlier. Must match on all members.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));

@@ -32,9 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for the client certificate CN={} was deleted. After a restart, this node may accept the"
-                        + " certificate as a node certificate if it has the serverAuth key usage. To prevent this,"
-                        + " restore the account and revoke it instead",
+                "The account for the client certificate CN={} was deleted. A certificate with the serverAuth key usage"
+                        + " and no account could join as a node after this node restarts. Restore the account, then"
+                        + " revoke it",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {
