@@ -223,7 +223,7 @@ public final class KvMirror implements AutoCloseable {
             return;
         }
         if (failure != null && status.syncedAt() != null) {
-            LOG.warn("A mirror has stopped and will receive no more updates. {}", failure.getMessage());
+            LOG.warn("A mirror has stopped updating. {}", failure.getMessage());
         }
         publish(ended(failure));
         ready.tryFail(failure != null ? failure : WatchAnswers.passing(status.reason(), null));

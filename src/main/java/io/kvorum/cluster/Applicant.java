@@ -63,8 +63,7 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                                 + " already has data, and only an empty node can join this single-node cluster. Save"
                                 + " its keys with \"kvorum export\", restart it with an empty --data-dir, then run"
                                 + " \"kvorum import\"")
-                : new KvorumException(
-                        FailureCode.NOT_READY, "The cluster is not ready for a layout change yet; try again later");
+                : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
     }
 
     /**
@@ -77,9 +76,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining and will become a member when the layout change completes (see"
-                            + " \"kvorum cluster status\"). Joining also raises the replication factor; to keep it"
-                            + " at 1, run \"kvorum cluster set --n 1\"");
+                            + " is already joining. Run \"kvorum cluster status\" to follow its progress. Note that the"
+                            + " join will raise the replication factor above 1 unless you run \"kvorum cluster set --n 1\"");
         }
     }
 

@@ -173,8 +173,8 @@ public record Arrival(
                 && stored.layout().version() > 0
                 && list.lastKnown(self.id()).isEmpty()) {
             return new Refuse(
-                    "This data directory belongs to another cluster, and joining with it would overwrite this cluster's layout."
-                            + " Start with an empty --data-dir, and copy the keys with \"kvorum export\" and \"kvorum import\"");
+                    "The data directory belongs to a different cluster. Start the node with an empty --data-dir."
+                            + " To migrate the old keys, use \"kvorum export\" and \"kvorum import\"");
         }
         // The list of a node that has run alone names it as a member, which it would be at once, and without its keys.
         boolean startsOver = stored == null || (stored.hasOnly(self.id()) && list.hasApplied(self.id()));

@@ -117,21 +117,19 @@ public final class ClusterClock implements Clock {
         String by = seconds(Math.abs(now.offsetMillis()));
         String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
         String limit = ", but clock.maxSkewMs allows only " + seconds(maxSkewMillis) + ". ";
-        String refuses =
-                "The node has paused purging of deleted and expired keys, and rejects time-dependent requests. ";
+        String refuses = "Until then, the node rejects requests that depend on the time, such as TTL writes.";
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
             case WRONG ->
                 differs + "the majority of the cluster" + limit
-                        + "The node is using the majority's time instead, and has paused purging of deleted and expired"
-                        + " keys. Synchronize its clock (check NTP).";
+                        + "Synchronize the clock (check NTP). Until then, the node uses the majority's time and does not"
+                        + " purge deleted or expired keys.";
             case DISPUTED ->
-                differs + "other members' clocks" + limit + "Too few members agree on the time. " + refuses
-                        + "Synchronize the clocks (check NTP).";
+                differs + "other members' clocks" + limit + "Synchronize the clocks (check NTP). " + refuses;
             case JUMPED ->
                 "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
-                        + ", and too few members have responded to confirm the new time. " + refuses
-                        + "Synchronize its clock (check NTP), or restart the node if the new time is correct.";
+                        + ", and too few members have confirmed the new time. "
+                        + "Correct the clock (check NTP), or restart the node to accept the new time. " + refuses;
         };
     }
 

@@ -62,7 +62,7 @@ class ApplicantTest {
         assertThat(EMPTY.makesGrow(alone, 1, true)).isFalse();
         assertThat(EMPTY.makesGrow(THREE, 1, false)).isFalse();
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
-                .hasMessageContaining("not ready for a layout change yet");
+                .hasMessageContaining("not ready to add a node yet");
         assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
                 .hasMessageContaining("already has data, and only an empty node can join");
     }

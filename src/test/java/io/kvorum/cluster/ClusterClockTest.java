@@ -75,9 +75,8 @@ class ClusterClockTest {
                         "wrong",
                         HOURS,
                         "The node's clock is 7200 s ahead of the majority of the cluster, but clock.maxSkewMs allows"
-                                + " only 10 s. The node is using the majority's"
-                                + " time instead, and has paused purging of deleted and expired keys."
-                                + " Synchronize its clock (check NTP)."));
+                                + " only 10 s. Synchronize the clock (check NTP). Until then, the node uses the"
+                                + " majority's time and does not purge deleted or expired keys."));
     }
 
     @Test

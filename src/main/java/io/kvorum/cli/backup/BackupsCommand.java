@@ -115,7 +115,7 @@ public final class BackupsCommand {
 
         @Override
         public void run() {
-            FileFailures.named("Copying", Input.name(path), () -> {
+            FileFailures.named("Copying the backup from", Input.name(path) + " to standard output", () -> {
                 try (Input input = Input.open(BackupDirectory.resolve(path, console), console)) {
                     input.stream().transferTo(console.out());
                     console.out().flush();

@@ -59,7 +59,10 @@ public final class Failures {
     private static String withRemedy(KvClientException failure) {
         String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
         if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
-            return sentence + CredentialOptions.HOW_TO_PASS;
+            return sentence.startsWith("Client certificate")
+                    ? sentence + "To use a token instead, pass --token-file FILE or set "
+                            + CredentialOptions.TOKEN_VARIABLE
+                    : sentence + CredentialOptions.HOW_TO_PASS;
         }
         return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
                 ? sentence + "If the node's certificate is from a private CA, also pass --cacert FILE"

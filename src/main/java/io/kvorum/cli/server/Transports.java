@@ -36,7 +36,10 @@ final class Transports {
                 try {
                     return starting.apply(transport);
                 } catch (RuntimeException e) {
-                    LOG.info("The {} socket transport is unavailable: {}", transport.name(), reason(e));
+                    LOG.info(
+                            "The {} transport is unavailable; using a fallback. Cause: {}",
+                            transport.name(),
+                            reason(e));
                 }
             }
         }
@@ -67,6 +70,7 @@ final class Transports {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return String.valueOf(root.getMessage());
+        // Netty appends the system's error without punctuation.
+        return String.valueOf(root.getMessage()).replaceFirst("ring fd (?=[A-Z])", "ring fd: ");
     }
 }

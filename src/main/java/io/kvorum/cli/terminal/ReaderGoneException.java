@@ -7,6 +7,6 @@ public final class ReaderGoneException extends IOException {
     private static final long serialVersionUID = 1L;
 
     public ReaderGoneException(IOException cause) {
-        super("The output pipe was closed", cause);
+        super("the pipe was closed", cause);
     }
 }

@@ -25,7 +25,7 @@ record ItemOutcome(String code, String detail, boolean siblings, String context)
             return new ItemOutcome(
                     succeeded ? "" : code == null ? "error" : code,
                     detail == null
-                            ? "the node reported that the write failed, but gave no reason"
+                            ? "the write failed, and the node gave no reason"
                             : PLACE.matcher(detail).replaceAll(""),
                     members.containsKey("siblings"),
                     members.get("context"));

@@ -150,7 +150,9 @@ final class RawJson {
         JsonLocation place = e.getLocation();
         String where = place == null ? "" : " at column " + place.getColumnNr();
         // The parser's advice is for programmers.
-        String why = e.getOriginalMessage().replaceFirst(": enable .*", "");
+        String why = e.getOriginalMessage()
+                .replaceFirst(": enable .*", "")
+                .replaceFirst("^Unexpected character \\(('.') [^)]*\\)\\): was expecting", "unexpected $1, expected");
         return new NotReadable("invalid JSON" + where + ": " + why);
     }
 

@@ -16,7 +16,6 @@ public interface Sink {
 
     /** Some keys had too few replicas. Only a form that can say so may take such keys. */
     default void markIncomplete() throws IOException {
-        throw new IOException(
-                "too few replicas responded to list all keys, and this format cannot record that keys are missing");
+        throw new IOException("too few replicas responded, so the export could be missing keys");
     }
 }

@@ -20,8 +20,8 @@ import java.util.zip.GZIPInputStream;
 final class TextSource {
     /** The end of a sentence about a line. */
     static final String NOT_UTF_8 =
-            "the text is not valid UTF-8. Specify the file's encoding, for example --encoding windows-1252. If the"
-                    + " file came from a spreadsheet, you can save it as \"CSV UTF-8\" instead";
+            "the text is not valid UTF-8. Save the file as UTF-8, or specify its encoding, for example --encoding"
+                    + " windows-1252";
 
     private static final int LONGEST_MARK = 4;
 

@@ -71,10 +71,10 @@ public final class Handshakes {
         }
         // "No credentials" would puzzle somebody who has given a certificate.
         String said = refusal.detail()
-                .replaceFirst("^No credentials[^.]*", "The node received no token and no trusted client certificate");
-        String detail = said
-                + ". Client certificates require https and must be issued by a CA in the"
-                + " node's tls.authoritiesFile or tls.clientAuthoritiesFile";
+                .replaceFirst("^No credentials[^.]*", "Client certificate authentication failed")
+                .replaceFirst("\\. The request needs the \\w+ permission$", "");
+        String detail = said + ". Use https and a certificate issued by a CA in the node's tls.authoritiesFile or"
+                + " tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),
                 refusal.status(),

@@ -236,9 +236,8 @@ public record HttpCall<T>(
 
         /** What to tell of an answer that no node wrote. */
         public Failure outage() {
-            String detail = "The response with status " + status
-                    + " is not a Kvorum response. Check that the address points to a node, or to a proxy in front"
-                    + " of a node";
+            String detail = "Received HTTP " + status
+                    + " from a server that is not a Kvorum node. Check that the address points to a node or its proxy";
             return new Failure("", status, detail, requestId, null);
         }
     }

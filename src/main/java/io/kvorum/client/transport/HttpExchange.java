@@ -407,8 +407,8 @@ public final class HttpExchange<T> {
         }
         fail(summary(
                 latest == null
-                        ? "The request was not sent: it timed out waiting behind an earlier write to the same key,"
-                                + " which may still be applied"
+                        ? "The request was not sent: it timed out waiting for an earlier write to the same key."
+                                + " The earlier write may still be applied"
                         : "No node responded" + limit));
     }
 

@@ -248,8 +248,8 @@ public final class HttpWatch implements WatchTransport.Connection {
         transport.endpoints().failed(endpoint, begunNanos);
         String trouble = request == null
                 ? "no connection" + limit
-                : "no event" + limit + ", although nodes send a heartbeat every 5 seconds. Either the node is not"
-                        + " responding, or a proxy is buffering the stream. In nginx, set \"proxy_buffering off\"";
+                : "no heartbeat" + limit + ". Check that the node is running and that no proxy is buffering the"
+                        + " stream. In nginx, set \"proxy_buffering off\"";
         finish(passing(trouble, null));
     }
 

@@ -399,7 +399,7 @@ class HttpFailoverTest {
         for (Future<?> call : List.of(client.get("k"), client.take("k"), client.expire("k", Duration.ofDays(1)))) {
             UnavailableException outage = failure(call, UnavailableException.class);
             assertThat(outage.code()).isEmpty();
-            assertThat(outage).hasMessageContaining(status + " is not a Kvorum response");
+            assertThat(outage).hasMessageContaining(status + " from a server that is not a Kvorum node");
         }
     }
 
