@@ -279,7 +279,9 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         }
         return learnFrom(address)
                 .recover(failure -> Future.failedFuture(PeerHttp.explained(
-                        "A peer tried to connect back to fetch the member list, but " + address, failure)))
+                        "Node " + settings.self() + " could not fetch the member list. From " + settings.self() + ", "
+                                + address,
+                        failure)))
                 .mapEmpty();
     }
 

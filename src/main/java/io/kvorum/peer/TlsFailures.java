@@ -71,8 +71,8 @@ final class TlsFailures {
         return unsent(
                 (found == null
                                 ? "its certificate " + subject
-                                        + " is not a node certificate. A node certificate has the node id as its only common name,"
-                                        + " allows both serverAuth and clientAuth, and is issued by a CA in tls.authoritiesFile"
+                                        + " is not a node certificate. Give the peer a certificate from a CA in tls.authoritiesFile,"
+                                        + " with serverAuth, clientAuth and the node id as its only common name"
                                 : "its certificate belongs to " + found + ", not " + meant
                                         + ". Check the address, and check that the common name matches the node id or tls.nodeCommonName")
                         + ". Alternatively, give all nodes the same access.clusterSecretFile",

@@ -139,7 +139,7 @@ public final class VoteCodec {
                 written.siblings().size() == 1
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
-                "a proposed record must have exactly one version, which must be a Paxos write whose timestamp matches the promise");
+                "a proposed record must contain a single Paxos write with the promised timestamp");
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null

@@ -50,6 +50,15 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
         return found >= required && (next == null || next.isMetBy(counts));
     }
 
+    /** For messages about a joint quorum: the layout in which the nodes that answered fall short, and by how much. */
+    public String shortfall(List<String> answered) {
+        boolean inNext = next != null && new Quorum(replicas, required).isMetBy(answered::contains);
+        Quorum unmet = inNext ? next : this;
+        long got = unmet.replicas.stream().filter(answered::contains).count();
+        return "needed " + unmet.required + " in the " + (inNext ? "new" : "current") + " layout ("
+                + String.join(", ", unmet.replicas) + "), got " + got;
+    }
+
     /** For messages: {@code 2 of [a, b, c]}. */
     @Override
     public String toString() {

@@ -116,7 +116,7 @@ final class Acquisition {
             Lease lease = new Lease(loop, key, options, written, sentNanos);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
-                        "Could not acquire the lock: the node took longer to respond than the lease lasts. Increase"
+                        "Could not acquire the lock: the response arrived too late for such a short lease. Increase"
                                 + " LockOptions.lease()"));
             }
             lease.keep();

@@ -71,7 +71,7 @@ final class LockKey {
         }
         String held = "is held by " + document.getString("holder");
         return document.containsKey("released") && read.expires() != null
-                ? held + ", which has finished but set a minimum hold time that lasts until "
+                ? held + ". The holder has finished, but its minimum hold time lasts until "
                         + read.expires().truncatedTo(ChronoUnit.SECONDS)
                 : held;
     }

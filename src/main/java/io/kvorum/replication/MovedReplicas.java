@@ -103,7 +103,7 @@ final class MovedReplicas {
     private void unknown() {
         answer.tryFail(new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "The write may or may not take effect, because the key moved to other replicas in the meantime. The write needed"
+                "The key moved to other replicas during the write. The write may or may not take effect: it needed"
                         + " acknowledgements from " + quorum + ", but got "
                         + (tally.ackedBy().isEmpty() ? "none" : "them only from " + String.join(", ", tally.ackedBy())),
                 Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));

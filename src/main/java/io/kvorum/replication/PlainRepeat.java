@@ -76,9 +76,9 @@ final class PlainRepeat {
         if (chosen.millis() - nowMillis > settings.retention().maxSkewMillis()) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "The key's last write, or the context sent with this request, has a timestamp "
+                    "A timestamp in the key's last write or the request's context is "
                             + (chosen.millis() - nowMillis)
-                            + " ms ahead of this node's clock. Synchronize the clocks (check NTP)");
+                            + " ms ahead of this node's clock. Synchronize the clocks on all nodes (check NTP)");
         }
         return new Window(chosen, window.to());
     }

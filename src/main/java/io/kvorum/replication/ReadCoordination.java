@@ -368,7 +368,10 @@ final class ReadCoordination {
 
     private String shortfall() {
         List<String> answeredBy = tally.answeredBy();
-        return "needed " + (quorum.isJoint() ? quorum.toString() : required) + ", got " + answeredBy.size()
+        if (quorum.isJoint()) {
+            return quorum.shortfall(answeredBy);
+        }
+        return "needed " + required + ", got " + answeredBy.size()
                 + (answeredBy.isEmpty() ? "" : " (" + String.join(", ", answeredBy) + ")");
     }
 

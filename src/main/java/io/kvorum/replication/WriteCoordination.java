@@ -215,7 +215,8 @@ final class WriteCoordination {
         }
         answer.tryFail(new KvorumException(
                 nowhere ? FailureCode.WRITE_QUORUM_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
-                reason + ": needed " + (quorum.isJoint() ? quorum.toString() : required) + ", got " + acked.size()
+                reason + ": "
+                        + (quorum.isJoint() ? quorum.shortfall(acked) : "needed " + required + ", got " + acked.size())
                         + naming(". The write failed on ", tally.failedNodes())
                         + naming(". No response yet from ", tally.pending())
                         + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),

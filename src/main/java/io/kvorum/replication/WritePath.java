@@ -314,8 +314,7 @@ final class WritePath {
         if (request.forwarded() && asOf.version() == 0) {
             throw new KvorumException(
                     FailureCode.UNAVAILABLE,
-                    "The write was forwarded to a node that is not a replica of the key according to its own member"
-                            + " list (epoch " + asOf.ring().epoch()
+                    "The write was forwarded to a node with a different member list (epoch " + asOf.ring().epoch()
                             + "). Try again once the membership change has reached all nodes");
         }
         List<String> live = replicas.nodes().stream()

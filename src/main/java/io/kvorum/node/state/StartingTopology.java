@@ -44,8 +44,8 @@ final class StartingTopology {
         }
         if (!topology.isNode(self.id())) {
             LOG.warn(
-                    "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, restart it"
-                            + " with --join. Use an empty data directory unless the node left recently",
+                    "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, wait for"
+                            + " rebalancing to finish, then restart it with --join and an empty data directory",
                     self.id());
         }
         return topology;

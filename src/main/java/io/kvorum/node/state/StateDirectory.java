@@ -42,7 +42,8 @@ public final class StateDirectory {
         try (InputStream in = disk.read(file.name())) {
             return Optional.of(file.decoder().decode(in.readAllBytes()));
         } catch (MalformedRecordException e) {
-            String damage = file.name() + " is corrupt (" + e.getMessage() + ")";
+            String why = String.valueOf(e.getMessage()).replace("Invalid member list: ", "");
+            String damage = file.name() + " is corrupt (" + why + ")";
             if (file.onDamage() == StateFile.OnDamage.WARN) {
                 LOG.warn("{}. {}", damage, file.withoutIt());
             } else {
@@ -56,7 +57,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Move the file away, or start once with --salvage to set it aside. " + file.withoutIt(),
+                    damage + ". Remove the file, or start once with --salvage to rename it. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();

@@ -21,7 +21,7 @@ public record StateFile<T>(
     /** The last known member list. */
     public static final StateFile<Topology> TOPOLOGY = memberList(
             "cluster.json",
-            "Without the file, the node gets the member list from its configured peers. If there are none, restart it with --join <member>");
+            "Without the file, the node gets the member list from its configured peers. If no peers are configured, restart the node with --join <member>");
 
     /**
      * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash

@@ -43,7 +43,7 @@ final class StoredVotes {
         try {
             if (!hasRoom && step.record() == null) {
                 throw new KvorumException(
-                        FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
+                        FailureCode.OVERLOADED, "Too many large records are being read at once; try again");
             }
             return engine.vote(step, clock.wallMillis());
         } catch (KvorumException refused) {

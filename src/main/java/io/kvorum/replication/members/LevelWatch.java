@@ -153,8 +153,7 @@ public final class LevelWatch implements TopologyListener {
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
                                 : ": " + String.join("; ", reasons)
-                                        + ". The level is raised automatically once all members are running, upgraded and not"
-                                        + " limited by cluster.maxLevel"),
+                                        + ". The cluster raises its level automatically once every member is ready"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

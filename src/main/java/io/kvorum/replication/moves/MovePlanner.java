@@ -166,7 +166,7 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + names(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". To add a new node without waiting for it to receive its keys, run"
+                        + " \"kvorum cluster leave\". To stop waiting for a new node and add it now, run"
                         + " \"kvorum cluster join\"",
                 absent);
     }

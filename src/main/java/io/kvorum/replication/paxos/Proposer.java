@@ -78,9 +78,9 @@ public final class Proposer implements Rounds {
         if (settings.policy() != ConflictPolicy.LWW) {
             throw new KvorumException(
                     FailureCode.NEEDS_LWW,
-                    "This cluster uses conflicts=siblings, but conditional writes, add and take operations, write ids and"
-                            + " linearizable reads need conflicts=lww. To avoid losing concurrent updates, write with the"
-                            + " \"context\" from a GET instead");
+                    "This request requires conflicts=lww, but the cluster uses conflicts=siblings. Conditional writes,"
+                            + " linearizable reads, write ids, \"add\" and \"take\" are unavailable. To avoid losing"
+                            + " concurrent updates, write with the \"context\" from a GET");
         }
     }
 

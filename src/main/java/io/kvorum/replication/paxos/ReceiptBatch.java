@@ -225,7 +225,7 @@ final class ReceiptBatch implements Change {
         long ageMillis = nowMillis - entry.birth().millis();
         String why = ageMillis > keepMillis
                 ? "The write id is " + ageMillis + " ms old, but write results are kept for only " + keepMillis
-                        + " ms (check the client's clock)"
+                        + " ms. Check the client's clock"
                 : "This write overlapped with another write to the same key, so the node cannot tell if it is a duplicate";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(

@@ -126,7 +126,7 @@ class LockCommandTest extends CliTest {
         assertThat(lock("m --at-least 1h --", "touch", file())
                         .failed(4, "lock_held")
                         .err())
-                .contains("which has finished but set a minimum hold time that lasts until 2");
+                .contains("The holder has finished, but its minimum hold time lasts until 2");
         Outcome skipped = lock("m --skip-if-held --", "touch", file());
         assertThat(skipped.exit()).isZero();
         assertThat(skipped.err()).isEmpty();
