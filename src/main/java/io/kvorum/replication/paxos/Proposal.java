@@ -151,7 +151,8 @@ final class Proposal implements Change {
     private void requireWanted() {
         String abandoned = request == null ? null : request.abandonment().reason();
         if (abandoned != null && mayBeWritten()) {
-            throw new KvorumException(FailureCode.OUTCOME_UNKNOWN, abandoned + ", so the write was not retried");
+            throw new KvorumException(
+                    FailureCode.OUTCOME_UNKNOWN, abandoned + ". The write may or may not have been applied");
         }
         if (abandoned != null) {
             request.abandonment().check();
