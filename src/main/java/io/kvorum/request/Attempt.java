@@ -46,8 +46,8 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
                     + id.birth().millis() + ")");
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
-            throw invalid("The \"window\" range must not begin before the timestamp in \"id\" ("
-                    + id.birth().millis() + "), but it begins at "
+            throw invalid("\"window\" must start at or after the timestamp in \"id\" ("
+                    + id.birth().millis() + "), got "
                     + window.from().millis());
         }
         return new Attempt(id, done, first, window);

@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag differs; with `wait`, a read blocks until it does");
+            "writes only if the current ETag differs. Reads with `wait` block until the ETag changes");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -171,7 +171,7 @@ public final class RequestFields {
             Set.of(DELETE),
             Set.of(QUERY, BODY, FORWARD, OWN_OPERATIONS),
             Level.PROMISE_FLOOR,
-            "returns the deleted value; only one concurrent delete gets it");
+            "returns the deleted value. If deletes race, only one receives it");
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
@@ -185,11 +185,11 @@ public final class RequestFields {
 
     public static final RequestField<HybridTimestamp> DONE = new RequestField<>(
             "done",
-            ofAttempt("a time like `1763846033122`", HybridTimestamp::parseOrMillis),
+            ofAttempt("Unix milliseconds, like `1763846033122`", HybridTimestamp::parseOrMillis),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "lets the server forget this key's write ids up to this timestamp; never retry them");
+            "declares that writes to this key with this `id` timestamp or earlier will not be retried");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -197,15 +197,15 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "marks the first attempt with this id");
+            "whether this is the first attempt, not a retry");
 
     public static final RequestField<Window> WINDOW = new RequestField<>(
             "window",
-            ofAttempt("a time range like `1763846033123-1763846033223`", Window::parse),
+            ofAttempt("a Unix millisecond range like `1763846033123-1763846033223`", Window::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "rejects an unconditional write attempt whose timestamp would fall outside this range");
+            "rejects an unconditional write if its server-assigned timestamp is outside this range");
 
     public static final RequestField<QuorumLevel> W = new RequestField<>(
             "w",
@@ -233,7 +233,7 @@ public final class RequestFields {
             EnumSet.complementOf(EnumSet.of(Operation.WATCH)),
             Set.of(QUERY),
             Level.RELEASED,
-            "timeout, excluding upload time; default `quorum.timeoutMs`. Each list page defaults to the maximum");
+            "timeout, excluding upload time; default `quorum.timeoutMs`. Lists apply it per page and default to `quorum.maxTimeoutMs`");
 
     public static final RequestField<Boolean> RETURN_BODY = new RequestField<>(
             "returnBody",

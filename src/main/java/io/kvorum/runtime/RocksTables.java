@@ -103,8 +103,8 @@ public final class RocksTables implements Tables, AutoCloseable {
                             StorageException.Kind.IO,
                             String.format(
                                     Locale.ROOT,
-                                    "The disk engine cannot use the data directory %s, because RocksDB does not support paths with an"
-                                            + " emoji or another character above U+FFFF (found U+%X). Rename the directory",
+                                    "The disk engine cannot use the data directory %s. Its path contains U+%X, and RocksDB"
+                                            + " does not support emoji or other characters above U+FFFF. Rename the directory",
                                     directory,
                                     character));
                 });

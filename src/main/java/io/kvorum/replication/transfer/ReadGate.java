@@ -92,7 +92,8 @@ public final class ReadGate {
         return refusesWrites
                 ? new KvorumException(
                         FailureCode.NOT_READY,
-                        "Node " + self + " may have missed deletes and is still checking its old data files against the other replicas. Use another node")
+                        "Node " + self + " started with outdated data and is still checking for missed deletes."
+                                + " Use another node")
                 : null;
     }
 
@@ -165,7 +166,7 @@ public final class ReadGate {
         return new KvorumException(
                 FailureCode.NOT_READY,
                 "Node " + self
-                        + " has just started and cannot serve reads until another member confirms that the node has not lost"
-                        + " data. Make sure that at least one other member is running");
+                        + " has just started and cannot serve reads until it has checked its own data with another member."
+                        + " Make sure that at least one other member is running");
     }
 }

@@ -191,8 +191,8 @@ final class JournalFeed {
         Subscribed answer = (Subscribed) reply.answer();
         Invariant.check(
                 answer.subscriptions().size() == asked,
-                "one response per watched key or prefix",
-                () -> answer.subscriptions().size() + " instead of " + asked);
+                asked == 1 ? "1 subscription" : asked + " subscriptions",
+                answer.subscriptions().size());
         return answer.subscriptions().stream()
                 .map(one -> new Renewal(reply.journal(), reply.held(), answer.position(), answer.lastChange(), one))
                 .toList();

@@ -85,7 +85,7 @@ public final class RetryableWrite {
      * @param patienceMillis how long a healthy node may take to get to the write
      */
     public RequestOptions nextAttempt(long patienceMillis) {
-        Invariant.check(canRepeat(), "a retried write to have an id", () -> "no id for key \"" + key + "\"");
+        Invariant.check(canRepeat(), "an id on a retried write", () -> "none for key \"" + key + "\"");
         stopWaiting();
         awaited = true;
         window = null;
@@ -126,10 +126,7 @@ public final class RetryableWrite {
 
     /** An attempt before the latest has got a 503 or 507 after all, so it no longer keeps the call in doubt. */
     public void earlierAttemptRefused() {
-        Invariant.check(
-                doubtful > 0,
-                "an earlier write attempt with an unknown outcome",
-                () -> "no such attempt for key \"" + key + "\"");
+        Invariant.check(doubtful > 0, "at least 1 unresolved attempt to write key \"" + key + "\"", doubtful);
         doubtful--;
     }
 

@@ -395,7 +395,7 @@ public final class DiskStore implements Store {
 
     /** Rewrites the index rows of the next records. The cursor is in the same batch, so a restart resumes there. */
     public void upgradeSlice() throws IOException {
-        Invariant.check(isUpgrading(), "an upgrade in progress", "no upgrade for " + Tables.name(number));
+        Invariant.check(isUpgrading(), "index format UPGRADING for " + Tables.name(number), IndexFormat.of(upgradeCursor));
         List<Table.Row> batch = new ArrayList<>();
         byte[] next = new Slice(table).selected(Selection.ALL, upgradeCursor, (key, line) -> {
             Record record = Rows.decode(key, line);

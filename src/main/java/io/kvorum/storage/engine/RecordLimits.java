@@ -95,15 +95,15 @@ final class RecordLimits {
     static KvorumException reserved(Versioned held) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "This replica rejected a direct write because the key is managed by Paxos, usually after a"
-                        + " conditional write (latest Paxos round " + held.promised() + ")");
+                "This replica rejected a non-Paxos write because the key is managed by Paxos."
+                        + " The key's latest Paxos round is " + held.promised());
     }
 
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "This replica rejected a direct write because the value is so old that it could undo a delete."
-                        + " Values with a timestamp up to " + floorMillis + " must be written through Paxos");
+                "This replica rejected an old write that could restore a deleted key."
+                        + " Writes with timestamps at or before " + floorMillis + " must go through Paxos");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
@@ -145,16 +145,13 @@ final class RecordLimits {
         if (taken + heldBack < limit || (heldOrNull != null && mayReplace(record, heldOrNull, taken - limit))) {
             return;
         }
-        String detail = taken < limit
-                ? "live records use " + taken + " bytes and removed records still hold " + heldBack
-                        + ", which together reach the limit of " + limit
-                        + ". Try again after the next snapshot, which frees the removed records"
-                : "records use " + taken + " bytes of heap, including fragmentation, and the limit is " + limit
-                        + " bytes. Give the node more memory, delete keys, or restart the node with storage.engine=disk."
+        String remedy = taken < limit
+                ? "Try again after the next snapshot, which will free " + heldBack + " bytes held by removed records"
+                : "Give the node more memory, delete keys, or restart the node with storage.engine=disk."
                         + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
                 FailureCode.MEMORY_FULL,
-                "Storage memory is full: " + detail,
+                "The in-memory store has reached its limit of " + limit + " bytes. " + remedy,
                 Map.of("takenBytes", taken, "limitBytes", limit));
     }
 
@@ -173,8 +170,8 @@ final class RecordLimits {
         if (waiting > 0 && waiting + more > limit) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The write queue is full because the disk is hung or too slow. Writes waiting for the disk use "
-                            + waiting + " of the " + limit + " bytes allowed, which leaves no room for this write",
+                    "The write queue is full because the disk is hung or too slow. Queued writes use " + waiting
+                            + " of the " + limit + " bytes allowed",
                     Map.of("waitingBytes", waiting, "limitBytes", limit));
         }
         return more;

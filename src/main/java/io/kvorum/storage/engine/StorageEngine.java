@@ -306,8 +306,9 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". Tombstones for " + tombstones()
-                            + " deleted keys cannot be purged while a member is down: start or remove "
+                    e.getMessage() + ". The space of " + tombstones()
+                            + (tombstones() == 1 ? " deleted key" : " deleted keys")
+                            + " cannot be freed until you start or remove "
                             + String.join(", ", downMembers),
                     e.facts());
         }

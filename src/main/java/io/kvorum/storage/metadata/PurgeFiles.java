@@ -100,10 +100,8 @@ public final class PurgeFiles {
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
-            notices.accept(
-                    "This node's data files are out of date and contain values that the other replicas seem to have"
-                            + " deleted and purged. Moving these values to " + asideFile
-                            + "; delete that file when you no longer need it");
+            notices.accept("This node's data files are out of date. Some values appear to have been deleted on the other"
+                    + " replicas. Moving them to " + asideFile + "; review that file, then delete it");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** Drives a recovery: its steps on the background, its progress on the owner's loop. */
 public final class Opening {
     private static final String MEMORY_REMEDY =
-            "give the node more memory (a higher container limit, or a larger -Xmx) and restart it. No data is lost";
+            "give the node more memory by raising its container limit or -Xmx, then restart it. No data is lost";
 
     private final Background background;
     private final Recovery recovery;
@@ -51,8 +51,8 @@ public final class Opening {
     private void warnOfMemory(Recovery.Progress progress) {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
-            listener.notice("Storage memory reached its limit after loading " + (progress.bytesRead() >> 20) + " of "
-                    + (progress.bytesTotal() >> 20) + " MiB of data files. If startup runs out of memory, "
+            listener.notice("The in-memory store reached its limit with " + (progress.bytesRead() >> 20) + " of "
+                    + (progress.bytesTotal() >> 20) + " MiB loaded. Loading continues. If it fails, "
                     + MEMORY_REMEDY);
         }
     }

@@ -227,9 +227,9 @@ final class StartingStore {
                     StorageException.Kind.OUT_OF_MEMORY,
                     "The records do not fit in memory: the limit of "
                             + store.recordMemory().memoryLimit() + " bytes was reached after "
-                            + store.size() + " records (" + copiedBytes + " of the " + bytesToCopy() + " bytes in "
-                            + Tables.name(named)
-                            + "). Start the node with storage.engine=disk, or give it more memory. No data is lost");
+                            + store.size() + " records. Only " + copiedBytes + " of the " + bytesToCopy()
+                            + " bytes in " + Tables.name(named)
+                            + " were loaded. Start the node with storage.engine=disk, or give it more memory. No data is lost");
         }
     }
 

@@ -78,7 +78,7 @@ class RollbackSchedulesTest {
 
         assertThat(setAside(script.b)).isEmpty();
         assertThat(script.tryWrite(script.b, "used", "new", RequestOptions.NONE))
-                .hasMessageContaining("old data files");
+                .hasMessageContaining("started with outdated data");
         script.startAll();
         assertThat(script.copies("used")).isEmpty();
     }
