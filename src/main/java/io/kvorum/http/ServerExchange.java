@@ -299,7 +299,7 @@ final class ServerExchange implements Exchange {
                 return "The client closed the connection";
             }
             return pauses.hasDelayed(since, timeoutMillis)
-                    ? "The request may have timed out while the node's process was paused"
+                    ? "The node's process was paused for too long"
                     : null;
         };
     }
