@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
 final class CertificateFaults {
-    private static final String OR_SECRET = ", unless all nodes share a secret (access.clusterSecretFile)";
+    private static final String OR_SECRET = ". Reissue the certificate, or set access.clusterSecretFile on all nodes";
 
     /** By their kind, which is the same for two certificates that fail in the same way. */
     private final Map<String, String> faults = new LinkedHashMap<>();
@@ -20,8 +20,7 @@ final class CertificateFaults {
             if (!Certificates.names(own, host)) {
                 faults.put(
                         "host " + host,
-                        "its subject alternative names do not include " + host + " (" + setting
-                                + "), the host used to reach this node");
+                        "its subject alternative names do not include " + host + " (" + setting + ")");
             }
         });
         boolean hasSecret = config.access().clusterSecretFile() != null;
@@ -37,8 +36,8 @@ final class CertificateFaults {
                     .refusalOfServer(identity.chain())
                     .ifPresent(why -> faults.put(
                             "chain",
-                            why + "; peers verify the certificate against "
-                                    + (hasAuthority ? "tls.authoritiesFile" : "the JDK's CAs")));
+                            why + ". Peers use "
+                                    + (hasAuthority ? "the CAs in tls.authoritiesFile" : "the JDK's CAs")));
         }
     }
 
@@ -62,10 +61,10 @@ final class CertificateFaults {
         String name = Certificates.commonName(identity.certificate());
         if (name == null || !(name.equals(node) || name.equals(shared))) {
             String orShared = shared == null ? "" : " or " + shared + " (tls.nodeCommonName)";
-            faults.put("name", "its common name must be " + node + " (node.id)" + orShared + OR_SECRET);
+            faults.put("name", "its common name is not " + node + " (node.id)" + orShared + OR_SECRET);
         }
         if (!Certificates.hasUsageOfNode(identity.certificate())) {
-            faults.put("usage", "its extended key usage must include both serverAuth and clientAuth" + OR_SECRET);
+            faults.put("usage", "its extended key usage does not include both serverAuth and clientAuth" + OR_SECRET);
         } else if (!authorities.isOfCluster(identity.chain())) {
             faults.put("chain", "its CA is in tls.clientAuthoritiesFile instead of tls.authoritiesFile");
         }

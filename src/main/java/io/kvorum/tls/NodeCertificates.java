@@ -81,12 +81,12 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private static void show(
             MeterRegistry meters, String file, Supplier<Number> secondsLeft, Supplier<Number> expiring) {
         Gauge.builder("kvorum.tls.expiry", secondsLeft)
-                .description("Time until the earliest certificate expiry in the file")
+                .description("Time until the first certificate in each TLS file expires")
                 .baseUnit("seconds")
                 .tag("file", file)
                 .register(meters);
         Gauge.builder("kvorum.tls.expiring", expiring)
-                .description("Certificates in the file that have expired or are due for renewal")
+                .description("Expired or soon-to-expire certificates in each TLS file")
                 .tag("file", file)
                 .register(meters);
     }
@@ -137,8 +137,11 @@ public final class NodeCertificates implements Supplier<Credentials> {
         if (worse.isEmpty() || CertificateWarnings.whyNotValid(old, now()).isPresent()) {
             return;
         }
-        throw certificateFile.unusable((isRenewal ? "the new certificate " : "with the changed files, the certificate ")
-                + Certificates.describe(next.certificate()) + " would be rejected because " + String.join("; ", worse));
+        String rejection = Certificates.describe(next.certificate()) + " would be rejected because "
+                + String.join(". Also, ", worse);
+        throw isRenewal
+                ? certificateFile.unusable("the new certificate " + rejection)
+                : new IllegalArgumentException("With the new CAs, this node's certificate " + rejection);
     }
 
     private List<X509Certificate> authorities(NamedFile file, List<String> texts) {

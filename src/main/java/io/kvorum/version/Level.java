@@ -8,17 +8,11 @@ package io.kvorum.version;
  */
 public enum Level {
     RELEASED(1, "The formats of the first release"),
-    ATTRIBUTES(2, "Records and values can have attributes, and nodes preserve unknown attributes"),
+    ATTRIBUTES(2, "Stored data can carry metadata, and nodes preserve metadata that they do not recognize"),
     LISTS_AND_EXPIRY(3, "Keys can be listed in order, values can expire, and a value can be a JSON document"),
     CONDITIONAL_WRITES(4, "Replicas run Paxos rounds for conditional writes and linearizable reads"),
-    PROMISE_FLOOR(
-            5,
-            "Keys used in conditional writes are purged soon after they expire or are deleted, and replicas reject"
-                    + " Paxos rounds that began before the purge"),
-    RETRYABLE_WRITES(
-            6,
-            "Writes can have an ID, which makes them safe to retry, and the outcome of a conditional write is"
-                    + " stored with its key");
+    PROMISE_FLOOR(5, "Expired and deleted keys are purged sooner if they were used in conditional writes"),
+    RETRYABLE_WRITES(6, "Writes can have an ID, which makes them safe to retry");
 
     private final int number;
     private final String added;

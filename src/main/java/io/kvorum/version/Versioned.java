@@ -253,8 +253,8 @@ public final class Versioned {
             ConflictPolicy policy) {
         Invariant.check(
                 context.get(dot.actor()) < dot.counter(),
-                "a dot that this replica has not seen",
-                () -> dot + " in " + context);
+                "a new write id",
+                () -> dot + ", which is already in the vector clock " + context);
         if (covered != null && covered.covers(dot)) {
             throw new KvorumException(
                     FailureCode.INVALID_CONTEXT,

@@ -39,8 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "The write arrived too late and was not applied. Its timestamp would be " + time
-                            + ", but the time range in \"window\" ends at " + to + ". Retry with a later time range");
+                    "The write was not applied, because its \"window\" ended at " + to + " and the node's time is "
+                            + time + ". Retry with a later \"window\"");
         }
     }
 

@@ -91,10 +91,10 @@ class NodeCertificatesTest {
     @ParameterizedTest
     @CsvSource({
         "usage, serverAuth and clientAuth",
-        "name, must be node1",
+        "name, is not node1",
         "host, do not include localhost",
         "signer, does not chain to a trusted CA",
-        "authorities, with the changed files"
+        "authorities, With the new CAs"
     })
     void files_that_others_would_refuse_are_stale_until_they_are_mended(String wrong, String reason)
             throws IOException {
@@ -236,7 +236,7 @@ class NodeCertificatesTest {
                 .hasLineCount(5)
                 .contains(
                         "do not include localhost (http.advertised)",
-                        "must be node1",
+                        "is not node1",
                         "serverAuth and clientAuth",
                         "does not chain to a trusted CA");
     }

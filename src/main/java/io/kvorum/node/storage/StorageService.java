@@ -368,7 +368,7 @@ public final class StorageService {
                 ? known
                 : new KvorumException(
                         failure instanceof DiskFullException ? FailureCode.DISK_FULL : FailureCode.UNAVAILABLE,
-                        "The snapshot could not be written: " + failure.getMessage());
+                        String.valueOf(failure.getMessage()));
     }
 
     private Future<Void> save(StorageMessages.SaveFile file) {

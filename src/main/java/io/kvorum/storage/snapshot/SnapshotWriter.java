@@ -165,7 +165,10 @@ public final class SnapshotWriter {
         if (done) {
             proof.close();
             if (proof.damage() != null || proof.records() != records) {
-                throw new IOException("The new snapshot failed verification: " + proof.damage());
+                throw new IOException(
+                        proof.damage() == null
+                                ? "Verification expected " + records + " records, got " + proof.records()
+                                : "Verification found corrupt data in " + proof.damage());
             }
         }
         return done;

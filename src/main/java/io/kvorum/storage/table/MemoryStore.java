@@ -343,7 +343,7 @@ public final class MemoryStore implements Store, RecordMemory {
         private Packed packed() {
             if (asOf != changes) {
                 throw new IllegalStateException(
-                        "Invariant violated: the record for the key " + key + " was used after the store had changed");
+                        "Invariant violated: stale reference to the record for the key " + key);
             }
             return packed;
         }

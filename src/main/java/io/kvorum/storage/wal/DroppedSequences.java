@@ -30,8 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied. So many later writes failed that the node"
-                            + " no longer has a record of its outcome");
+                    "The write may or may not have been applied. The node no longer knows the outcome, because it"
+                            + " remembers only the most recent write failures");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

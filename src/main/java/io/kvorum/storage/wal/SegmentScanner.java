@@ -90,7 +90,7 @@ public final class SegmentScanner implements AutoCloseable {
     private void emptyLine() {
         emptyFrom = emptyFrom < 0 ? lines.offset() : emptyFrom;
         if (!headerRead) {
-            corrupt("the header had already been fsynced when the rest of the file was preallocated");
+            corrupt("the header had already been fsynced");
         }
     }
 
@@ -125,7 +125,8 @@ public final class SegmentScanner implements AutoCloseable {
     private void header(WalFormat.Header header) throws MalformedRecordException {
         Identity.checkOwner(name, header.format(), header.node(), header.cluster(), settings);
         if (header.segment() != segment) {
-            throw MalformedRecordException.content("the file's header belongs to segment " + header.segment());
+            throw MalformedRecordException.content(
+                    "expected segment number " + segment + " in the header, got " + header.segment());
         }
         headerRead = true;
         level = (int) header.format();
@@ -149,9 +150,9 @@ public final class SegmentScanner implements AutoCloseable {
             batchCrc.update(lines.bytes(), lines.from(), lines.length());
             batchCrc.update('\n');
         } else if (!headerRead) {
-            corrupt("the header had already been fsynced when the data after it was written");
+            corrupt("the header had already been fsynced");
         } else if (damagedCommitSeen) {
-            corrupt("a record at byte " + lines.offset() + " was written after the corrupt batch was fsynced");
+            corrupt("a later write at byte " + lines.offset() + " shows that the data had been fsynced");
         }
         if (damage == null || skips.isSalvaging()) {
             sink.accept(record);
@@ -190,12 +191,11 @@ public final class SegmentScanner implements AutoCloseable {
     private void commitAfterDamage(WalFormat.Commit commit) {
         String at = " at byte " + lines.offset();
         if (!headerRead) {
-            corrupt("the header had already been fsynced when the data after it was written");
+            corrupt("the header had already been fsynced");
         } else if (commit.number() < damagedCommit) {
             corrupt("a crash never puts commits out of order (see commit " + commit.number() + at + ")");
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
-            corrupt("commit " + commit.number() + at + " was written after the corrupt batch " + damagedCommit
-                    + " was fsynced");
+            corrupt("commit " + commit.number() + at + " shows that batch " + damagedCommit + " had been fsynced");
         } else if (commit.number() == damagedCommit && commit.strict()) {
             damagedCommitSeen = true;
         }

@@ -59,7 +59,7 @@ public final class SkipLog {
         }
         bytes(file, lines.offset(), line, read, line.length);
         if (skipped == before) {
-            place(file + " at the end of the line that starts at byte " + lines.offset());
+            place(file + " at byte " + lines.offset() + " (bad line ending)");
         }
     }
 

@@ -51,7 +51,8 @@ public final class TailRepair {
      */
     public SegmentWriter repair(SegmentScanner last, long lastCommit, boolean proven) throws IOException {
         if (!last.headerRead()) {
-            notices.add("Removed " + last.name() + " because the node went down while creating it (" + last.damage()
+            notices.add("Removed " + last.name() + " because the node went down while creating it ("
+                    + last.damage().reason()
                     + "). No acknowledged writes were lost, unless the disk corrupted the file afterwards");
             disk.delete(last.name());
             Durable.syncDirectory(disk);
@@ -94,12 +95,14 @@ public final class TailRepair {
             return;
         }
         WalFormat.Commit closing = last.closingCommit();
-        notices.add("Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + ", removing "
-                + (file.size() - last.goodEnd()) + " bytes after "
-                + (closing == null
-                        ? "commit " + last.lastCommit()
-                        : closing.records() + " records of the incomplete batch")
-                + " (" + last.damage() + "). "
+        String kept = closing == null
+                ? "everything up to commit " + last.lastCommit()
+                : closing.records() + (closing.records() == 1 ? " record" : " records") + " of the incomplete batch";
+        long damagedAt = last.damage().offset();
+        notices.add("Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + " ("
+                + (damagedAt == last.goodEnd() ? "" : "at byte " + damagedAt + ", ")
+                + last.damage().reason() + "). Kept " + kept + " and removed the remaining "
+                + (file.size() - last.goodEnd()) + " bytes. "
                 + (settings.fsync() == FsyncPolicy.ALWAYS
                         ? "No acknowledged writes were lost, unless the disk corrupted the file afterwards"
                         : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));

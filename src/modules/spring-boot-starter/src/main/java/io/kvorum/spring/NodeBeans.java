@@ -49,8 +49,8 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client does not use the KvorumNode bean {}, and connects to the default {} instead."
-                            + " To connect to an embedded node, declare it in a @TestConfiguration, "
+                    "The client is ignoring the KvorumNode bean {} and using the default {}."
+                            + " To use the embedded node, move its bean to a @TestConfiguration, "
                             + "or declare a KvorumConnectionDetails bean with its URL",
                     String.join(" or ", nodes),
                     ENDPOINTS);

@@ -49,7 +49,7 @@ final class CacheMetrics extends CacheMeterBinder<KvorumCache> {
     protected void bindImplementationSpecificMetrics(MeterRegistry registry) {
         FunctionCounter.builder("cache.removals", cache.removals, LongAdder::doubleValue)
                 .tags(getTagsWithCacheName())
-                .description("Keys that the application has evicted or cleared")
+                .description("Entries removed by evict() or clear()")
                 .register(registry);
         FunctionCounter.builder("cache.skips", cache.log.skips, LongAdder::doubleValue)
                 .tags(getTagsWithCacheName())

@@ -239,7 +239,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         try {
             return Optional.of(encode(storeValue));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            log.skipped("it cannot be serialized", e);
+            log.skipped("it cannot be serialized", e.getCause() instanceof IOException reason ? reason : e);
             return Optional.empty();
         }
     }

@@ -26,7 +26,10 @@ final class BeanSnapshot {
 
     /** The names are relative to the prefix of their bean. */
     BeanSnapshot(Map<ConfigurationPropertiesBean, List<ConfigurationPropertyName>> changed) {
-        changed.forEach((bean, names) -> names.forEach(name -> attempt(() -> save(bean.getInstance(), name))));
+        changed.forEach((bean, names) -> names.forEach(name -> attempt(
+                () -> save(bean.getInstance(), name),
+                "Could not back up the property " + name + " of the bean " + bean.getName()
+                        + ". It will not be rolled back if the configuration refresh fails")));
     }
 
     private void save(Object object, ConfigurationPropertyName name) {
@@ -78,15 +81,15 @@ final class BeanSnapshot {
     }
 
     void restore() {
-        undo.forEach(BeanSnapshot::attempt);
+        undo.forEach(step -> attempt(step, "Could not roll back a bean property after a failed configuration refresh"));
     }
 
     /** Getters and setters may throw, and collections may be immutable. That must not stop the other steps. */
-    private static void attempt(Runnable step) {
+    private static void attempt(Runnable step, String failure) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.debug("A bean property cannot be restored if a configuration refresh fails", e);
+            LOG.debug(failure, e);
         }
     }
 }

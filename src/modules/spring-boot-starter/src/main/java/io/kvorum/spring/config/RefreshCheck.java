@@ -133,8 +133,7 @@ final class RefreshCheck {
         failure(trial, next)
                 .filter(unused -> failure(trial, previous).isEmpty())
                 .ifPresent(cause -> {
-                    throw new IllegalStateException(
-                            "The application would fail to start with the new values for " + subject, cause);
+                    throw new IllegalStateException("Invalid configuration for " + subject, cause);
                 });
     }
 

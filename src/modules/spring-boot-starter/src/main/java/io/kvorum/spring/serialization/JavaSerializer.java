@@ -23,7 +23,7 @@ import org.springframework.core.ConfigurableObjectInputStream;
 /** Java serialization that is restricted to allowed classes. Thread-safe. */
 public final class JavaSerializer {
     /** Only the stack limits the depth, because entities that refer to each other nest as deep as they are many. */
-    private static final String TOO_DEEP = "the value is nested too deeply for the thread's stack";
+    private static final String TOO_DEEP = "the value is nested too deeply";
 
     /** An element takes at least a byte, but a hash table asks for more slots than it has elements. */
     private static final int MAX_ARRAY_ELEMENTS_PER_BYTE = 8;
@@ -51,7 +51,8 @@ public final class JavaSerializer {
             List<String> refusals = new ArrayList<>(allowed.refusals(out.classes));
             if (!out.notSerializable.isEmpty()) {
                 refusals.add(String.join(", ", out.notSerializable)
-                        + " must implement java.io.Serializable and be listed in " + property);
+                        + (out.notSerializable.size() == 1 ? " does" : " do")
+                        + " not implement java.io.Serializable. Stored classes must also be listed in " + property);
             }
             if (!refusals.isEmpty()) {
                 throw new InvalidClassException(String.join("; ", refusals));

@@ -120,7 +120,7 @@ final class KnownSessions {
     private void warnOnce(String consequence) {
         if (warnings.add(consequence)) {
             LOG.warn(
-                    "{}, because the memory for tracking sessions is full ({} sessions). Increase"
+                    "{}, because session tracking has reached its memory limit ({} sessions). Increase"
                             + " kvorum.session.events.max-memory",
                     consequence,
                     sessions.size());

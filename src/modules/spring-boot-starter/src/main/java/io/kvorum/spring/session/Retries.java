@@ -50,7 +50,8 @@ final class Retries {
         if (failure instanceof ConditionFailedException) {
             if (++conflicts >= MAX_CONFLICTS) {
                 return failedFuture(new IllegalStateException(
-                        "The session was not saved, because " + conflicts + " attempts conflicted with other requests",
+                        "Failed to save the session after " + conflicts
+                                + " attempts, because other requests kept modifying it",
                         failure));
             }
             return client.pause(ThreadLocalRandom.current().nextInt(Math.min(conflicts * 2, LONGEST_PAUSE_MILLIS)));

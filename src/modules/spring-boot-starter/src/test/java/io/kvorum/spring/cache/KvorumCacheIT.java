@@ -484,7 +484,7 @@ class KvorumCacheIT {
 
         assertThat(meters.get("cache.skips").functionCounter().count()).isEqualTo(6);
         assertThat(log)
-                .containsOnlyOnce("must implement java.io.Serializable")
+                .containsOnlyOnce("does not implement java.io.Serializable")
                 .containsOnlyOnce("does not override toString()");
     }
 

@@ -233,7 +233,7 @@ class AttributeSerializerTest {
     @Test
     void object_that_is_not_serializable_is_named() {
         assertThatThrownBy(() -> serializer.serialize("a", List.of(new Object())))
-                .hasMessageContaining("java.lang.Object must implement java.io.Serializable");
+                .hasMessageContaining("java.lang.Object does not implement java.io.Serializable");
     }
 
     @Test
