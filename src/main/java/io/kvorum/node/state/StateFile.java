@@ -73,7 +73,7 @@ public record StateFile<T>(
                 "levels.json",
                 Levels::toJson,
                 content -> Levels.fromJson(content, current.node(), current.own()),
-                "The other members will report their protocol levels again. No action is needed");
+                "The node will rebuild the file with data from the other members. No action is needed");
     }
 
     private static StateFile<Topology> memberList(String name, String withoutIt) {
