@@ -15,8 +15,8 @@ record StallReason(String text, boolean mayPass) {
             new StallReason("The node has just started and is waiting to hear from another member", true);
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
-    private static final String CONFIRM =
-            "shut down all non-member Kvorum nodes for good, then run \"kvorum cluster confirm\" to resume conditional writes";
+    private static final String CONFIRM = "permanently stop any node of this cluster that is not on the member list."
+            + " Then run \"kvorum cluster confirm\" to resume conditional writes";
 
     /**
      * Null when there is none.
@@ -30,7 +30,7 @@ record StallReason(String text, boolean mayPass) {
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
                     ? new StallReason(
-                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. To recover, "
+                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. First, "
                                     + CONFIRM,
                             false)
                     : awaiting("The first election of Paxos voters", tally.absentMembers());
