@@ -283,7 +283,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
     }
 
     private KvorumException wrongType(String name, Kind kind, String found) {
-        return invalid(what + "'s field \"" + name + "\" must be " + kind.expected + ", got " + found);
+        return invalid(what + " is invalid. The field \"" + name + "\" must be " + kind.expected + ", got " + found);
     }
 
     private static String found(JsonToken token, Kind kind) {

@@ -17,6 +17,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Finds out who sent a request, and whether they may use its route. What is refused is thrown. Used on one event loop. */
@@ -99,7 +100,10 @@ public final class Guard {
                 : null;
         if (account != null) {
             if (isForNodesOnly && objection != null) {
-                throw account.lacks(need.right(), ", which only nodes have. " + objection);
+                throw new KvorumException(
+                        FailureCode.FORBIDDEN,
+                        "Only nodes may call this endpoint. " + objection,
+                        Map.of("right", need.right()));
             }
             return account;
         }
@@ -136,8 +140,8 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "The sender presented no node certificate. It needs one from the cluster's CA, with the node id as the common name"
-                        + " and both serverAuth and clientAuth allowed. Alternatively, give all nodes the same access.clusterSecretFile"
+                ? "The sender presented no node certificate. Issue one from the cluster's CA with the node id as its common name."
+                        + " It must allow serverAuth and clientAuth. Alternatively, give all nodes the same access.clusterSecretFile"
                 : "The sender presented no node credentials that this node accepts. Configure both nodes with the same"
                         + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
     }
@@ -147,7 +151,8 @@ public final class Guard {
         if (certified == null) {
             return "No credentials were provided; " + token
                     + (state != null && state.mayHaveEd25519Certificate()
-                            ? ". This node does not support Ed25519 client certificates; use a P-256, P-384 or RSA key"
+                            ? ". If you sent an Ed25519 client certificate, this node cannot accept it."
+                                    + " Use a P-256, P-384 or RSA key instead"
                             : "");
         }
         return certified.commonName() == null

@@ -3,10 +3,13 @@ package io.kvorum.http.guard;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Handovers;
 import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.auth.Need;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.version.WholeNumber;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Decides on a caller that has proved to be a node of this cluster's making: whether it is a member, or near enough. */
@@ -22,16 +25,17 @@ final class Members {
         this.handovers = handovers;
     }
 
-    /** Throws {@link io.kvorum.failure.KvorumException} FORBIDDEN unless the node may make this request. */
+    /** Throws {@link KvorumException} FORBIDDEN unless the node may make this request. */
     void require(Caller node, Need need, HttpServerRequest request) {
         String id = node.name();
         String named = request.getHeader(InternalHeaders.NODE);
         if (named != null && !named.equals(id)) {
-            throw node.lacks(
-                    Need.OF_MEMBERS,
-                    " because the node id in its request does not match its certificate."
+            throw new KvorumException(
+                    FailureCode.FORBIDDEN,
+                    "The sender's node id does not match its certificate, which was issued to " + id + "."
                             + " Use a certificate with node.id as its common name,"
-                            + " or give all nodes the same access.clusterSecretFile");
+                            + " or give all nodes the same access.clusterSecretFile",
+                    Map.of("right", Need.OF_MEMBERS));
         }
         Topology known = topology.get();
         // A node that knows no members yet answers nothing but that.

@@ -59,8 +59,8 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "its issuer, key usage or common name is wrong. It must be issued by a CA in tls.authoritiesFile and allow"
-                            + " serverAuth and clientAuth. Its only common name must be the node id or tls.nodeCommonName."
+                    "the issuer, key usage or common name is wrong. Use a certificate from a CA in tls.authoritiesFile that allows"
+                            + " serverAuth and clientAuth. Give it exactly one common name, either the node id or tls.nodeCommonName."
                             + " Alternatively, give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();

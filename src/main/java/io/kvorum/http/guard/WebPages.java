@@ -67,8 +67,8 @@ public final class WebPages {
                     FailureCode.FOREIGN_HOST,
                     "The console is not served at the host name "
                             + request.authority().host()
-                            + " because this node allows anonymous access. Use an IP address or localhost, enable accounts, or"
-                            + " add the name to http.hosts. Setting http.hosts also restricts the API to the listed names"
+                            + " while anonymous access is allowed. Use an IP address or localhost, enable accounts, or"
+                            + " add the name to http.hosts. Note that http.hosts also applies to the API"
                             + BEHIND_A_PROXY);
         }
     }

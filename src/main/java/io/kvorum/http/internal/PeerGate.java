@@ -335,8 +335,9 @@ public final class PeerGate {
                 + (alone
                         ? "The cluster has only one member so far, so you can restart " + node + " with \"" + flags(theirs)
                                 + "\". Use these flags from then on"
-                        : "Restart the new node with "
-                                + (isNew ? "\"" + flags(placement) + "\"" : "the existing cluster's settings"));
+                        : isNew
+                                ? "Restart the new node with \"" + flags(placement) + "\""
+                                : "Reconfigure and restart the node that differs from the rest of the cluster");
     }
 
     private static String flags(String placement) {

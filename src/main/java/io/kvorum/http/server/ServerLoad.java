@@ -57,7 +57,7 @@ public final class ServerLoad {
                 .description("Client requests in progress")
                 .register(meters);
         Gauge.builder("kvorum.followers", followers, FollowerLimit::followers)
-                .description("Watches and long polls, over HTTP and the event bus")
+                .description("Open watches and long polls from all clients")
                 .register(meters);
         Gauge.builder("kvorum.http.body.memory", admission.bodies(), BodyMemory::taken)
                 .description("Memory used by request bodies and large responses")

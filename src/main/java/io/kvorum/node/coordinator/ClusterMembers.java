@@ -254,7 +254,7 @@ final class ClusterMembers implements Members.Ports {
         for (Level known : Level.values()) {
             if (known.number() == level) {
                 LEVELS.info(
-                        "Upgraded to protocol level {}, which all members now support. What this enables: {}",
+                        "Upgraded to protocol level {}, which all members now support. {}",
                         level,
                         known.added());
             }

@@ -120,8 +120,8 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public Future<Void> discardReservedKeys() {
         LOG.info(
-                "This node is no longer a Paxos voter. Removing its copies of Paxos-managed keys."
-                        + " The current voters now hold them");
+                "This node is no longer a Paxos voter and is removing its Paxos-managed keys."
+                        + " The current voters have copies");
         return storage.discardReservedKeys();
     }
 

@@ -39,7 +39,7 @@ public final class TransferMeters implements TransferListener {
         LOG.warn(
                 "This node has lost data: its disk was replaced, rolled back or corrupted."
                         + " The node will copy its keys from the other replicas automatically."
-                        + " It will not serve reads for them until the copy is complete. Last state seen by other members: {}",
+                        + " It will not serve reads for them until the copy is complete. For diagnosis, this node's last known restart id was {}",
                 remembered);
     }
 
