@@ -65,11 +65,11 @@ public final class RequestFields {
 
     public static final RequestField<String> VALUE = new RequestField<>(
             "value",
-            RequestType.plain(Kind.ANY, "text or any other JSON"),
+            RequestType.plain(Kind.ANY, "a string or any other JSON value"),
             Set.of(PUT),
             Set.of(BODY, FORWARD),
             Level.RELEASED,
-            "value, unless `valueBase64` is given");
+            "value to store. Mutually exclusive with `valueBase64`");
 
     public static final RequestField<String> VALUE_BASE64 = new RequestField<>(
             "valueBase64",
@@ -171,7 +171,7 @@ public final class RequestFields {
             Set.of(DELETE),
             Set.of(QUERY, BODY, FORWARD, OWN_OPERATIONS),
             Level.PROMISE_FLOOR,
-            "returns the deleted value. If deletes race, only one receives it");
+            "returns the deleted value. Only one client receives it");
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
@@ -185,11 +185,11 @@ public final class RequestFields {
 
     public static final RequestField<HybridTimestamp> DONE = new RequestField<>(
             "done",
-            ofAttempt("Unix milliseconds, like `1763846033122`", HybridTimestamp::parseOrMillis),
+            ofAttempt("a Unix time in milliseconds, like `1763846033122`", HybridTimestamp::parseOrMillis),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "declares that writes to this key with this `id` timestamp or earlier will not be retried");
+            "promises no more retries of this key's writes with `id` timestamps up to this time");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -233,7 +233,7 @@ public final class RequestFields {
             EnumSet.complementOf(EnumSet.of(Operation.WATCH)),
             Set.of(QUERY),
             Level.RELEASED,
-            "timeout, excluding upload time; default `quorum.timeoutMs`. Lists apply it per page and default to `quorum.maxTimeoutMs`");
+            "timeout, excluding upload time; default `quorum.timeoutMs`. For list requests, it applies per page and defaults to `quorum.maxTimeoutMs`");
 
     public static final RequestField<Boolean> RETURN_BODY = new RequestField<>(
             "returnBody",
@@ -249,7 +249,7 @@ public final class RequestFields {
             Set.of(GET, PUT),
             Set.of(QUERY, HTTP_ONLY),
             Level.RELEASED,
-            "uses the raw value as the body, without JSON");
+            "sends the value as the HTTP body, with no JSON wrapper");
 
     public static final RequestField<String> PREFIX = new RequestField<>(
             "prefix", KEY_PART, Set.of(LIST, Operation.WATCH), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "key prefix");
@@ -313,7 +313,7 @@ public final class RequestFields {
             "wait",
             new RequestType<>(
                     Kind.TIME,
-                    "a duration like `30s`, or seconds; at most `60s`",
+                    "a duration like `30s` or a number of seconds, up to `60s`",
                     (key, name, said) -> RequestRules.longPollMillis(name, (String) said),
                     (key, millis) -> millis + "ms"),
             Set.of(GET),

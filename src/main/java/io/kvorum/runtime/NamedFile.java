@@ -67,7 +67,7 @@ public record NamedFile(String name, Path path, boolean isSecret) {
             return unusable("the user " + System.getProperty("user.name") + " does not have permission to read it");
         }
         if (Files.exists(path)) {
-            return unusable("it cannot be read (" + cause.getMessage() + ")");
+            return new IllegalArgumentException(name + " (" + path + ") cannot be read: " + cause.getMessage());
         }
         return isSecret
                 ? new IllegalArgumentException(name

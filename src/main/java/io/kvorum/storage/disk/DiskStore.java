@@ -395,7 +395,10 @@ public final class DiskStore implements Store {
 
     /** Rewrites the index rows of the next records. The cursor is in the same batch, so a restart resumes there. */
     public void upgradeSlice() throws IOException {
-        Invariant.check(isUpgrading(), "index format UPGRADING for " + Tables.name(number), IndexFormat.of(upgradeCursor));
+        Invariant.check(
+                isUpgrading(),
+                "an unfinished index upgrade in " + Tables.name(number),
+                upgradeCursor == null ? "an index in the old format" : "a fully upgraded index");
         List<Table.Row> batch = new ArrayList<>();
         byte[] next = new Slice(table).selected(Selection.ALL, upgradeCursor, (key, line) -> {
             Record record = Rows.decode(key, line);

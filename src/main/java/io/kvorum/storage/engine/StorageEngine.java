@@ -306,9 +306,9 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". The space of " + tombstones()
+                    e.getMessage() + ". The space used by " + tombstones()
                             + (tombstones() == 1 ? " deleted key" : " deleted keys")
-                            + " cannot be freed until you start or remove "
+                            + " cannot be freed while a member is down. Start or remove "
                             + String.join(", ", downMembers),
                     e.facts());
         }

@@ -193,8 +193,7 @@ public final class Journal {
         if (subscribers.size() == MOST_SUBSCRIBERS && !subscribers.containsKey(node)) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Watch limit reached: " + MOST_SUBSCRIBERS
-                            + " other nodes are already watching keys on this node. Try again later");
+                    "The replica has reached its limit of " + MOST_SUBSCRIBERS + " watch subscribers. Try again later");
         }
         Subscriber subscriber = subscribers.computeIfAbsent(node, Subscriber::new);
         subscriber.seenNanos = clock.nanoTime();

@@ -38,8 +38,8 @@ public final class PromiseFloor {
             long now = Math.max(0, clock.wallMillis());
             Durable.replace(disk, FILE, line(now));
             notices.accept(FILE + " is corrupt (" + e.getMessage()
-                    + ") and has been rewritten. As a precaution, the node will reject Paxos rounds that began"
-                    + " before now. No action is needed");
+                    + ") and has been rewritten. As a precaution, the node will reject any Paxos rounds that are"
+                    + " already in progress. No action is needed");
             return now;
         }
     }

@@ -100,8 +100,9 @@ public final class PurgeFiles {
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
-            notices.accept("This node's data files are out of date. Some values appear to have been deleted on the other"
-                    + " replicas. Moving them to " + asideFile + "; review that file, then delete it");
+            notices.accept("This node's data files are out of date. They contain values that appear to have been"
+                    + " deleted on the other replicas. These values are being moved to " + asideFile
+                    + ". Review that file, then delete it");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -51,8 +51,9 @@ public final class Opening {
     private void warnOfMemory(Recovery.Progress progress) {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
-            listener.notice("The in-memory store reached its limit with " + (progress.bytesRead() >> 20) + " of "
-                    + (progress.bytesTotal() >> 20) + " MiB loaded. Loading continues. If it fails, "
+            listener.notice("The in-memory store reached its limit after loading " + (progress.bytesRead() >> 20)
+                    + " MiB of the "
+                    + (progress.bytesTotal() >> 20) + " MiB on disk. The node will try to load the rest anyway. If that fails, "
                     + MEMORY_REMEDY);
         }
     }
