@@ -69,7 +69,8 @@ final class BackupDirectory {
         List<Backup> candidates = of(typed).candidates(warning -> console.tell("warning: " + warning));
         if (candidates.size() > 1) {
             Backup.table(candidates).takeLines().forEach(console::tell);
-            throw new IOException(doubt(candidates) + ". Specify one of the files above");
+            throw new IOException(
+                    "cannot choose a backup because " + doubt(candidates) + ". Specify one of the files above");
         }
         return announce(typed, candidates, console).get(0);
     }
@@ -94,7 +95,7 @@ final class BackupDirectory {
                 .toList();
         String lead = paths.size() == 1
                 ? "the newest backup is "
-                : doubt(backups) + ". Verifying ";
+                : "verifying several backups because " + doubt(backups) + ": ";
         console.tell(lead + String.join(", ", paths));
         return paths;
     }
@@ -107,7 +108,7 @@ final class BackupDirectory {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "the key count dropped by more than half between backups";
+            return "a newer backup has fewer than half as many keys as an older one";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the directory contains backups of different clusters, or of a cluster that was recreated"

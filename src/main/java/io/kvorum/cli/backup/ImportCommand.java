@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Import keys from a file. Safe to repeat.",
         exitCodeList = {
             "0:all keys were written, except expired ones",
-            "1:the file cannot be read or parsed, or some entries were rejected (error code \"not_taken\") and the"
-                    + " rest were imported",
+            "1:the file cannot be read or parsed, or the import finished but some entries were rejected"
+                    + " (error code \"not_taken\")",
             ExitStatusHelp.USAGE,
             "5:the cluster stopped accepting writes; some may have been applied. Run the import again"
         },

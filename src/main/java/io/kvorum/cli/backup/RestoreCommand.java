@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Restore keys from a backup into a running cluster.",
         exitCodeList = {
             "0:all requested keys were written, except expired ones",
-            "1:the backup is corrupt or unreadable, it is unclear which backup in the directory to restore, or some"
+            "1:the backup is corrupt or unreadable, no backup could be chosen from the directory, or some"
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys, without overwriting concurrent writes. This uses conditional"
-                    + " writes, so reading or writing a restored key will require a majority of its replicas.")
+            description = "Restore only missing keys, without overwriting concurrent writes. From then on, reading or"
+                    + " writing a restored key requires a majority of its replicas.")
     private boolean missingOnly;
 
     @Option(
@@ -103,7 +103,7 @@ public final class RestoreCommand extends ClientCommand {
             long unused = backup.verify();
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
-                        "Nothing was written. Restoring this backup requires --partial");
+                        "Nothing was written, because the backup is partial", ". Use --partial to restore it anyway");
             }
         }
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:no member has this id",
-            "4:the change conflicts with the member list",
+            "4:the cluster's current state does not allow the change",
             ExitStatusHelp.CHANGE_UNFINISHED
         },
         footer = {
@@ -108,7 +108,7 @@ public final class ClusterCommand {
                 "0:the node is a member",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
-                "4:the id or address conflicts with the member list",
+                "4:the id or address conflicts with an existing member",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },
             footer = {
@@ -165,8 +165,8 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Make the current members the Paxos voters, which decide conditional writes. Use this to recover"
-                        + " after losing a majority of the voters.",
+                "Resume conditional writes after losing a majority of the Paxos voters. The current members"
+                        + " become the new voters.",
                 "First make sure that all former members are stopped and will never be restarted with their old data."
                         + " Otherwise, two conflicting conditional writes could both succeed."
             },

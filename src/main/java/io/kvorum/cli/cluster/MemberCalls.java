@@ -136,18 +136,10 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but its progress on " + member.getString("id") + " cannot be checked"
-                                + reason(failure));
+                        "The change was made, but the request to check its progress on " + member.getString("id")
+                                + " failed. " + failure.detail());
             }
         }
-    }
-
-    /** Ends the sentence. Which permission is needed does not matter to a caller whom the member does not know. */
-    private static String reason(KvClientException failure) {
-        return failure.status() == FailureCode.UNAUTHENTICATED.status()
-                ? " because authentication failed. "
-                        + failure.detail().replaceFirst("\\. The request needs the \\w+ permission$", "")
-                : ". " + failure.detail();
     }
 
     static boolean isLasting(KvClientException failure) {

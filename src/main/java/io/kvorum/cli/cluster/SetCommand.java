@@ -40,8 +40,8 @@ import picocli.CommandLine.Option;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:a node id is unknown to the cluster",
-            "4:the data would not fit, there are too few nodes, the change conflicts with another change or was"
-                    + " cancelled, or it is too late to cancel",
+            "4:the change was cancelled or rejected (too little space, too few nodes, or a conflicting change), or"
+                    + " it is too late for --cancel",
             ExitStatusHelp.CHANGE_UNFINISHED
         },
         footer = {
@@ -87,9 +87,9 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "Exit without contacting the cluster if --keep includes every node listed in FILE. Intended"
-                    + " for deployment scripts. FILE contains comma-separated id=host:port entries. A missing FILE is"
-                    + " treated as empty, but its parent directory must exist.")
+            description = "File listing the deployed nodes as comma-separated id=host:port entries. If --keep includes"
+                    + " all of them, the command exits without contacting the cluster. A missing file counts as"
+                    + " empty, but its directory must exist.")
     private String peersFile;
 
     @Option(

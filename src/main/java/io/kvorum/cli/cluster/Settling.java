@@ -99,8 +99,8 @@ final class Settling {
     String conclusion(String safe) {
         return hindrances.isEmpty()
                 ? "all members have received their keys; " + safe
-                : "all members have received their keys, but do not stop any former member yet."
-                        + " Conditional writes are blocked. "
+                : "all members have received their keys, but conditional writes are blocked."
+                        + " Keep the removed nodes running for now. "
                         + String.join(" ", hindrances);
     }
 

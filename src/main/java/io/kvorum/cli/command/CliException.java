@@ -22,11 +22,16 @@ public final class CliException extends RuntimeException {
      * @param what begins the sentence
      */
     public static CliException incomplete(String what) {
+        return incomplete(what, "");
+    }
+
+    /** The same, with a remedy that is appended as it is. */
+    public static CliException incomplete(String what, String remedy) {
         return new CliException(
                 Exit.NOT_FOUND,
                 "incomplete",
-                what + ". Too few replicas responded when the data was read, so some keys may be missing or stale, and"
-                        + " deleted keys may be included");
+                what + ". Too few replicas responded when it was created. Some keys may be missing or stale, and"
+                        + " deleted keys may be included" + remedy);
     }
 
     public int exitStatus() {

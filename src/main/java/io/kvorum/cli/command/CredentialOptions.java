@@ -30,8 +30,8 @@ public final class CredentialOptions {
     @Option(
             names = "--cert-key",
             paramLabel = "FILE",
-            description = "PEM file with the client's private key (env KVORUM_KEY). If you use --cert, you can also"
-                    + " write this option as --key, as in curl.")
+            description = "PEM file with the client's private key (env KVORUM_KEY). As in curl, --key is an alias for"
+                    + " --cert-key when --cert is given.")
     private String key;
 
     @Option(

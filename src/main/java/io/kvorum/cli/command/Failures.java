@@ -59,10 +59,8 @@ public final class Failures {
     private static String withRemedy(KvClientException failure) {
         String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
         if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
-            return sentence.startsWith("Client certificate")
-                    ? sentence + "To use a token instead, pass --token-file FILE or set "
-                            + CredentialOptions.TOKEN_VARIABLE
-                    : sentence + CredentialOptions.HOW_TO_PASS;
+            return sentence + "To send a token with this command, use --token-file FILE or set "
+                    + CredentialOptions.TOKEN_VARIABLE;
         }
         return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
                 ? sentence + "If the node's certificate is from a private CA, also pass --cacert FILE"

@@ -162,7 +162,7 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             return Optional.ofNullable(text).filter(t -> !t.isEmpty()).map(Path::of);
         } catch (InvalidPathException e) {
-            throw usage("\"" + text + "\" is not a valid file name");
+            throw usage("\"" + text + "\" is not a valid file name in the current locale. Set LC_ALL=C.UTF-8");
         }
     }
 

@@ -77,7 +77,9 @@ class WaitOptionTest extends CliTest {
         Outcome left = run("cluster", "leave", "node5", "--wait");
 
         assertThat(left.exit()).isZero();
-        assertThat(left.err()).contains("members to stay up", "Add a node.").doesNotContain("may be stopped");
+        assertThat(left.err())
+                .contains("Keep the removed nodes running", "Add a node.")
+                .doesNotContain("may be stopped");
     }
 
     private static JsonObject voting(String state, String detail) {
