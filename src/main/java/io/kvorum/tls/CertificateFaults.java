@@ -31,13 +31,11 @@ final class CertificateFaults {
         if (!Certificates.hasUsageOfServer(own)) {
             faults.put("serverAuth", "its extended key usage does not include serverAuth");
         } else if (hasAuthority || hasSecret) {
+            String trusted = "any CA in " + (hasAuthority ? "tls.authoritiesFile" : "the JDK's trust store");
             authorities
                     .forNodes()
                     .refusalOfServer(identity.chain())
-                    .ifPresent(why -> faults.put(
-                            "chain",
-                            why + ". Peers use "
-                                    + (hasAuthority ? "the CAs in tls.authoritiesFile" : "the JDK's CAs")));
+                    .ifPresent(why -> faults.put("chain", why.replace(Trust.TRUSTED_CA, trusted)));
         }
     }
 

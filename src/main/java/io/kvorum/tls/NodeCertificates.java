@@ -81,7 +81,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private static void show(
             MeterRegistry meters, String file, Supplier<Number> secondsLeft, Supplier<Number> expiring) {
         Gauge.builder("kvorum.tls.expiry", secondsLeft)
-                .description("Time until the first certificate in each TLS file expires")
+                .description("Time until the next certificate expires, per TLS file")
                 .baseUnit("seconds")
                 .tag("file", file)
                 .register(meters);

@@ -23,6 +23,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * vouches for nobody, whereas the JDK ignores an authority's dates. A host name may have an underscore, as names of containers do.
  */
 public final class Trust extends X509ExtendedTrustManager {
+    /** Ends the refusal of an unknown issuer. A caller that knows where the CAs come from may name them instead. */
+    static final String TRUSTED_CA = "a trusted CA";
+
     /** The key exchange that TLS 1.3 names. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
@@ -187,7 +190,7 @@ public final class Trust extends X509ExtendedTrustManager {
         }
         return new RefusedCertificateException(
                 chain[0],
-                "its issuer " + Certificates.issuer(chain[0]) + " does not chain to a trusted CA"
+                "its issuer " + Certificates.issuer(chain[0]) + " does not chain to " + TRUSTED_CA
                         + (hasNoPath ? "" : " (" + HandshakeFailures.reason(failure) + ")"),
                 failure);
     }

@@ -360,7 +360,7 @@ public final class PlainLine {
         try {
             return toRecord(Arrays.copyOfRange(line, from, to));
         } catch (NotPlain e) {
-            throw new IllegalStateException("The last line read cannot be converted to a record", e);
+            throw new IllegalStateException("Cannot decode a stored record that was already parsed", e);
         }
     }
 

@@ -93,7 +93,7 @@ class NodeCertificatesTest {
         "usage, serverAuth and clientAuth",
         "name, is not node1",
         "host, do not include localhost",
-        "signer, does not chain to a trusted CA",
+        "signer, does not chain to any CA in tls.authoritiesFile",
         "authorities, With the new CAs"
     })
     void files_that_others_would_refuse_are_stale_until_they_are_mended(String wrong, String reason)
@@ -238,7 +238,7 @@ class NodeCertificatesTest {
                         "do not include localhost (http.advertised)",
                         "is not node1",
                         "serverAuth and clientAuth",
-                        "does not chain to a trusted CA");
+                        "does not chain to any CA in tls.authoritiesFile");
     }
 
     @ParameterizedTest

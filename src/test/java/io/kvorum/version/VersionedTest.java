@@ -144,10 +144,10 @@ class VersionedTest {
         Sibling sibling = A1.siblings().get(0);
         assertThatThrownBy(() -> Versioned.of(VectorClock.empty(), List.of(sibling)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("does not include the sibling");
+                .hasMessageContaining("is newer than the record's vector clock");
         assertThatThrownBy(() -> Versioned.of(A1.context(), List.of(sibling, sibling)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("the same dot");
+                .hasMessageContaining("the same write id");
     }
 
     @Test
@@ -182,6 +182,6 @@ class VersionedTest {
         assertThat(many.merge(withoutOne, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         assertThat(withoutOne.merge(many, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         siblings.add(siblings.get(0));
-        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("the same dot (write id) a0:1");
+        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("the same write id a0:1");
     }
 }

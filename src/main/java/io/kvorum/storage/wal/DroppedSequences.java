@@ -30,8 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied. The node no longer knows the outcome, because it"
-                            + " remembers only the most recent write failures");
+                    "The write may or may not have been applied. Many writes have failed recently, and the node"
+                            + " cannot tell whether this was one of them");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

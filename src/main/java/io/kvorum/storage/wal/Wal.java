@@ -265,7 +265,7 @@ public final class Wal {
             return;
         }
         failed = true;
-        KvorumException why = unknown("The node's disk failed while the write was in progress");
+        KvorumException why = unknown("The node's disk failed. The write may or may not have been applied");
         List<Batch> batches = takePending(why);
         owner.failed(cause);
         batches.forEach(batch -> settle(batch, why));

@@ -49,11 +49,11 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client is ignoring the KvorumNode bean {} and using the default {}."
-                            + " To use the embedded node, move its bean to a @TestConfiguration, "
-                            + "or declare a KvorumConnectionDetails bean with its URL",
-                    String.join(" or ", nodes),
-                    ENDPOINTS);
+                    "The client uses the default {} instead of the embedded node \"{}\"."
+                            + " To use that node, move its bean to a @TestConfiguration, "
+                            + "or declare a KvorumConnectionDetails bean with the node's URL",
+                    ENDPOINTS,
+                    String.join("\" or \"", nodes));
         }
         return chosen.stream()
                 .map(node -> beans.getBean(node, KvorumNode.class).url())

@@ -62,9 +62,9 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
             if (!repository.isEncrypting()) {
                 LOG.warn("Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
                         + " hijack them. Generate a secret with \"openssl rand -base64 32\" and set"
-                        + " kvorum.session.secret (or call setSecrets() if you declare your own repository)."
-                        + " For a rolling update, first set the property to \"none,SECRET\" on all servers,"
-                        + " then to \"SECRET\"");
+                        + " kvorum.session.secret to it. If you declare your own repository, call setSecrets() instead."
+                        + " For a rolling update, set kvorum.session.secret to \"none,<secret>\" on all servers first,"
+                        + " then to \"<secret>\"");
             }
         }
     }

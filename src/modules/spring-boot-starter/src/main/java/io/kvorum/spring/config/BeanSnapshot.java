@@ -28,8 +28,8 @@ final class BeanSnapshot {
     BeanSnapshot(Map<ConfigurationPropertiesBean, List<ConfigurationPropertyName>> changed) {
         changed.forEach((bean, names) -> names.forEach(name -> attempt(
                 () -> save(bean.getInstance(), name),
-                "Could not back up the property " + name + " of the bean " + bean.getName()
-                        + ". It will not be rolled back if the configuration refresh fails")));
+                "Could not save the current value of " + name + " in the bean " + bean.getName()
+                        + ". That value will not be restored if the configuration refresh fails")));
     }
 
     private void save(Object object, ConfigurationPropertyName name) {

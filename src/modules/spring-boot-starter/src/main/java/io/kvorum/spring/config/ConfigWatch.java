@@ -88,7 +88,7 @@ final class ConfigWatch implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             if (!thread.isShutdown() && failing.add(resource)) {
-                LOG.warn("Cannot watch {} for configuration changes, will retry: {}", resource, e.getMessage());
+                LOG.warn("Cannot watch {} for configuration changes (will retry). {}", resource, e.getMessage());
             }
         }
     }
@@ -133,7 +133,7 @@ final class ConfigWatch implements AutoCloseable {
             return Optional.of(read);
         } catch (KvorumException e) {
             if (!isUnreadable && !thread.isShutdown()) {
-                LOG.warn("The application cannot read its configuration from Kvorum, will retry: {}", e.getMessage());
+                LOG.warn("Cannot read the configuration from Kvorum (will retry). {}", e.getMessage());
             }
             isUnreadable = true;
             mustReadAgain = true;

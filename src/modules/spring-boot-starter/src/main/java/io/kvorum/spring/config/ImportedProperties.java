@@ -135,8 +135,10 @@ final class ImportedProperties extends MapPropertySource {
     private static String text(Entry entry) {
         try {
             return entry.text();
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            throw unusable(entry, "it has conflicting values (siblings), or its value is not UTF-8 text");
+        } catch (IllegalArgumentException e) {
+            throw unusable(entry, "its value is not UTF-8 text");
+        } catch (IllegalStateException e) {
+            throw unusable(entry, "it has conflicting values (siblings)");
         }
     }
 
