@@ -76,8 +76,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining. Run \"kvorum cluster status\" to follow its progress. Note that the"
-                            + " join will raise the replication factor above 1 unless you run \"kvorum cluster set --n 1\"");
+                            + " is already joining, which will increase the replication factor. To keep the factor at"
+                            + " 1, run \"kvorum cluster set --n 1\". To follow the join, run \"kvorum cluster status\"");
         }
     }
 

@@ -121,9 +121,9 @@ public final class ClusterClock implements Clock {
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
             case WRONG ->
-                differs + "the majority of the cluster" + limit
-                        + "Synchronize the clock (check NTP). Until then, the node uses the majority's time and does not"
-                        + " purge deleted or expired keys.";
+                differs + "most members' clocks" + limit
+                        + "Synchronize the clock (check NTP). Until then, the node follows the other members' clocks"
+                        + " and does not purge deleted or expired keys.";
             case DISPUTED ->
                 differs + "other members' clocks" + limit + "Synchronize the clocks (check NTP). " + refuses;
             case JUMPED ->

@@ -65,7 +65,7 @@ final class LayoutCodec {
         ElectedLayout layout =
                 new ElectedLayout(Long.parseLong(parts[0]), move(parts[1]), move(parts[2]), change(parts[3]));
         if (!encode(layout).equals(text)) {
-            throw new IllegalArgumentException("the layout is not in canonical form");
+            throw new IllegalArgumentException("the ring layout is malformed");
         }
         return layout;
     }

@@ -20,8 +20,8 @@ public record AccessConfig(
             "access.accountsFile", "The accounts file written by \"kvorum token\". Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "File with a secret (at least 32 characters) for authenticating nodes without certificates. A node"
-                    + " uses the first line, and accepts any line from its peers.");
+            "File of secrets for authenticating nodes without certificates, one per line (minimum 32 characters)."
+                    + " Nodes sign with the first and accept any of them.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),

@@ -158,7 +158,7 @@ final class ConfigRules {
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
                 String found = ConfigError.IS + "this node's id, " + ConfigType.show(own) + by(settings, NodeConfig.ID)
-                        + ", but the address differs";
+                        + ", but " + peer.address() + " is not this node's address";
                 String expected = "another id, or the address in http.advertised";
                 errors.add(new ConfigError(path + ".id", source, found, expected));
             } else if (sameAddress && !sameId) {

@@ -80,8 +80,8 @@ public record HttpConfig(
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
             "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host"
-                    + " are always allowed. An empty list disables the check, except for the web console when"
-                    + " authentication is off.");
+                    + " are always allowed. If the list is empty, the API accepts any host. So does the web"
+                    + " console, if authentication is on.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

@@ -71,8 +71,8 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether to retry a forwarded write when a replica stops responding. If the write has its own write"
-                    + " id, the client retries instead.");
+            "Whether a node retries a write when a replica stops responding. Writes with a client-supplied id are"
+                    + " left for the client to retry.");
 
     /** With an n that is meant as it stands. */
     public QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutMs, long peerTimeoutMs) {

@@ -74,9 +74,9 @@ class ClusterClockTest {
                 .isEqualTo(new ClockStatus(
                         "wrong",
                         HOURS,
-                        "The node's clock is 7200 s ahead of the majority of the cluster, but clock.maxSkewMs allows"
-                                + " only 10 s. Synchronize the clock (check NTP). Until then, the node uses the"
-                                + " majority's time and does not purge deleted or expired keys."));
+                        "The node's clock is 7200 s ahead of most members' clocks, but clock.maxSkewMs allows"
+                                + " only 10 s. Synchronize the clock (check NTP). Until then, the node follows the"
+                                + " other members' clocks and does not purge deleted or expired keys."));
     }
 
     @Test

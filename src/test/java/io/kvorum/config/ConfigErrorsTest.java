@@ -208,7 +208,7 @@ class ConfigErrorsTest {
                 "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608; the minimum is 8 x limits.valueBytes",
                 "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608; the minimum is limits.batchBytes",
                 "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; the minimum is 16 x quorum.maxTimeoutMs",
-                "cluster.peers=node1=a:1       | cluster.peers[0].id | is this node's id, \"node1\" (default), but the address differs | the address in http.advertised",
+                "cluster.peers=node1=a:1       | cluster.peers[0].id | is this node's id, \"node1\" (default), but a:1 is not this node's address | the address in http.advertised",
                 "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
                 "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | entry [0] has the same address",
                 "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | a node cannot connect to itself",

@@ -96,7 +96,7 @@ final class EntryForm {
             puts.add(put(members.get("key"), value));
         }
         if (puts.isEmpty()) {
-            throw new NotReadable("the \"siblings\" array contains no value to import");
+            throw new NotReadable("the \"siblings\" array (concurrent values) is empty or lists only deletions");
         }
         return puts;
     }

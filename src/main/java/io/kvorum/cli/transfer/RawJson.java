@@ -152,7 +152,9 @@ final class RawJson {
         // The parser's advice is for programmers.
         String why = e.getOriginalMessage()
                 .replaceFirst(": enable .*", "")
-                .replaceFirst("^Unexpected character \\(('.') [^)]*\\)\\): was expecting", "unexpected $1, expected");
+                .replaceFirst("^Unexpected character \\(('.') [^)]*\\)\\): was expecting", "unexpected $1, expected")
+                .replace("comma to separate Object entries", "a comma between fields")
+                .replace("comma to separate Array entries", "a comma between array elements");
         return new NotReadable("invalid JSON" + where + ": " + why);
     }
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "%nEach output line contains the event type (\"put\", \"delete\" or \"expire\"), a space, and the key as"
                     + " \"kvorum list\" prints it.",
             "%nThe --exec command runs in /bin/sh, with the value on standard input and these variables:",
-            "  " + WatchExec.EVENT + "  put, delete, expire, or conflict (key has siblings)",
+            "  " + WatchExec.EVENT + "  put, delete, expire, or conflict (concurrent values)",
             "  " + WatchExec.KEY + "    the key",
             "  " + WatchExec.ETAG + "   the new ETag (put events only)",
             "Commands run one at a time. A slow command may miss intermediate states of a key, but always sees the"

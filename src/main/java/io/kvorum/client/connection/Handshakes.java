@@ -69,11 +69,8 @@ public final class Handshakes {
         if (refusal.status() != FailureCode.UNAUTHENTICATED.status() || credentials.certificate() == null) {
             return refusal;
         }
-        // "No credentials" would puzzle somebody who has given a certificate.
-        String said = refusal.detail()
-                .replaceFirst("^No credentials[^.]*", "Client certificate authentication failed")
-                .replaceFirst("\\. The request needs the \\w+ permission$", "");
-        String detail = said + ". Use https and a certificate issued by a CA in the node's tls.authoritiesFile or"
+        String detail = refusal.detail()
+                + ". A client certificate requires https and a CA listed in the node's tls.authoritiesFile or"
                 + " tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),

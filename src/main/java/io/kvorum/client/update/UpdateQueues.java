@@ -113,8 +113,8 @@ public final class UpdateQueues implements Update.Turns {
         if (waiting == MOST_WAITING) {
             return Future.failedFuture(Exceptions.unavailable(Failure.of(
                     FailureCode.OVERLOADED,
-                    "The update was not applied: this client already has " + MOST_WAITING + " updates queued behind"
-                            + " earlier updates to the same keys. Reduce concurrency, or use add() for counters")));
+                    "The update was not applied: this client's update queue is full (" + MOST_WAITING + " waiting)."
+                            + " Reduce concurrency, or use add() for counters")));
         }
         Ticket ticket = new Ticket(key, queue, holdMillis);
         ticket.context = vertx.getOrCreateContext();

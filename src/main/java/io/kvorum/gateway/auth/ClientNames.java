@@ -32,9 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for the client certificate CN={} was deleted. A certificate with the serverAuth key usage"
-                        + " and no account could join as a node after this node restarts. Restore the account, then"
-                        + " revoke it",
+                "The account for the client certificate CN={} was deleted. If the certificate allows serverAuth, its"
+                        + " holder could impersonate a node after this node restarts. To prevent this, restore and then"
+                        + " revoke the account",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {
