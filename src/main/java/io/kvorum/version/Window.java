@@ -39,7 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "The write missed its deadline by " + (time.millis() - to.millis()) + " ms and was not applied."
+                    "The write missed its deadline by " + (time.millis() - to.millis())
+                            + " ms, so this attempt was not applied."
                             + " Retry with a later time range in the \"window\" parameter");
         }
     }

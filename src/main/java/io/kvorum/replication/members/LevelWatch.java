@@ -153,7 +153,7 @@ public final class LevelWatch implements TopologyListener {
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
                                 : ": " + String.join("; ", reasons)
-                                        + ". The cluster raises its level automatically once every member is ready"),
+                                        + ". Start or upgrade these members, or remove their cluster.maxLevel setting"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 
