@@ -62,7 +62,7 @@ final class MoveWait {
             }
             members.requireAccess(id -> newest == null);
             String now = state == State.UNHEARD
-                    ? "None of the responding nodes has seen the change yet"
+                    ? "The nodes have not seen the change yet, or are not responding"
                     : detail(newest.getValue());
             if (waiting.isOver()) {
                 throw waiting.overdue("The layout change is still in progress. " + now);

@@ -100,7 +100,7 @@ final class Settling {
         return hindrances.isEmpty()
                 ? "all members have received their keys; " + safe
                 : "all members have received their keys, but conditional writes are blocked."
-                        + " Keep the removed nodes running for now. "
+                        + " Keep all nodes running for now, including any that were removed. "
                         + String.join(" ", hindrances);
     }
 

@@ -13,7 +13,7 @@ public final class ExitStatusHelp {
                     + " it is safe to retry";
     public static final String CHANGE_UNFINISHED =
             "5:the cluster is unavailable, or the outcome is unknown. The error code \"still_waiting\" means that the"
-                    + " change was accepted but did not finish in time";
+                    + " change was accepted but did not finish in time, so it is not yet safe to continue";
     public static final String ACCOUNTS_FILE = "1:the accounts file cannot be read or written, or is malformed";
     public static final String NO_OUTPUT = "1:the output could not be written";
 

@@ -78,7 +78,7 @@ class WaitOptionTest extends CliTest {
 
         assertThat(left.exit()).isZero();
         assertThat(left.err())
-                .contains("Keep the removed nodes running", "Add a node.")
+                .contains("Keep all nodes running", "including any that were removed", "Add a node.")
                 .doesNotContain("may be stopped");
     }
 
