@@ -255,7 +255,7 @@ public final class Discovery {
         }
         String founders = arrival.needsAllFounders()
                 ? "all nodes in cluster.peers"
-                : "a majority of cluster.peers";
+                : "a majority of cluster.peers, including every peer that is running";
         report(
                 (arrival.join() == null
                                 ? "Waiting for peers before joining or forming a cluster."

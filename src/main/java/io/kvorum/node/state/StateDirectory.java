@@ -57,7 +57,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Remove the file, or start once with --salvage to rename it. " + file.withoutIt(),
+                    damage + ". Move the file away, or start once with --salvage to rename it. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();
