@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 final class PeerHttp {
     static final String UNREACHABLE = " cannot be reached: ";
     static final String SILENT = " did not respond: ";
+    private static final String OTHER_NODE = "a different node (";
 
     private static final Set<FailureCode> MEANING_ABSENT =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
@@ -216,7 +217,7 @@ final class PeerHttp {
         String answering = response.header(InternalHeaders.NODE);
         return node.equals(answering)
                 ? Future.succeededFuture(response)
-                : Future.failedFuture(new IOException("a different node (" + answering + ") answered at that address"));
+                : Future.failedFuture(new IOException(OTHER_NODE + answering + ") answered at that address"));
     }
 
     /** What a failed call means for what it carried. */
@@ -242,7 +243,9 @@ final class PeerHttp {
         if (failure instanceof ConnectionPoolTooBusyException) {
             return new KvorumException(FailureCode.OVERLOADED, where + " is busy: all connections to it are in use");
         }
-        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + SILENT + failure.getMessage());
+        String why = String.valueOf(failure.getMessage());
+        return new KvorumException(
+                FailureCode.OUTCOME_UNKNOWN, where + (why.startsWith(OTHER_NODE) ? UNREACHABLE : SILENT) + why);
     }
 
     /**

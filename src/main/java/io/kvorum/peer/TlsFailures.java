@@ -3,6 +3,7 @@ package io.kvorum.peer;
 import static io.kvorum.tls.HandshakeFailures.has;
 import static io.kvorum.tls.HandshakeFailures.isCertificateAlert;
 import static io.kvorum.tls.HandshakeFailures.reason;
+import static io.kvorum.tls.HandshakeFailures.refusal;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
@@ -31,20 +32,19 @@ final class TlsFailures {
         }
         if (has(failure, CertificateExpiredException.class) || has(failure, CertificateNotYetValidException.class)) {
             return unsent(
-                    "its certificate is expired or not yet valid (" + reason(failure)
-                            + "). Renew the certificate, or check the clocks on both nodes",
+                    refusal(failure, "was rejected") + ". Renew the certificate, or check the clocks on both nodes",
                     failure);
         }
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
             return unsent(
-                    "its certificate is not trusted (" + reason(failure)
-                            + "). Check that tls.authoritiesFile on this node contains the issuing CA, and that tls.certificateFile on"
+                    refusal(failure, "is not trusted")
+                            + ". Check that tls.authoritiesFile on this node contains the issuing CA, and that tls.certificateFile on"
                             + " the peer contains the full chain",
                     failure);
         }
         if (has(failure, CertificateException.class)) {
             return unsent(
-                    "its certificate was rejected (" + reason(failure) + "). The certificate must list " + host
+                    refusal(failure, "was rejected") + ". The certificate must list " + host
                             + " among its subject alternative names and have the extended key usage serverAuth",
                     failure);
         }
@@ -71,8 +71,8 @@ final class TlsFailures {
         return unsent(
                 (found == null
                                 ? "its certificate " + subject
-                                        + " is not a node certificate. Give the peer a certificate from a CA in tls.authoritiesFile,"
-                                        + " with serverAuth, clientAuth and the node id as its only common name"
+                                        + " is not a node certificate. Give the peer a certificate from a CA in tls.authoritiesFile."
+                                        + " It must have the node id as its only common name, and allow both serverAuth and clientAuth"
                                 : "its certificate belongs to " + found + ", not " + meant
                                         + ". Check the address, and check that the common name matches the node id or tls.nodeCommonName")
                         + ". Alternatively, give all nodes the same access.clusterSecretFile",

@@ -155,6 +155,9 @@ public final class LockOptions {
     }
 
     private static String text(Duration time) {
+        if (time.toDays() != 0 && time.equals(Duration.ofDays(time.toDays()))) {
+            return time.toDays() + "d";
+        }
         return time.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

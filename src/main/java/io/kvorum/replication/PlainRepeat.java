@@ -76,7 +76,7 @@ final class PlainRepeat {
         if (chosen.millis() - nowMillis > settings.retention().maxSkewMillis()) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
-                    "A timestamp in the key's last write or the request's context is "
+                    "The write's timestamp would be "
                             + (chosen.millis() - nowMillis)
                             + " ms ahead of this node's clock. Synchronize the clocks on all nodes (check NTP)");
         }

@@ -27,6 +27,15 @@ public final class HandshakeFailures {
                 .findFirst();
     }
 
+    /** Says which certificate was refused and why, around a verdict such as "is not trusted". */
+    public static String refusal(Throwable failure, String verdict) {
+        return causes(failure)
+                .filter(RefusedCertificateException.class::isInstance)
+                .map(refused -> ((RefusedCertificateException) refused).clause(verdict))
+                .findFirst()
+                .orElseGet(() -> "the certificate " + verdict + " (" + reason(failure) + ")");
+    }
+
     /** Whether the other side refused the certificate of this one. */
     public static boolean isCertificateAlert(Throwable failure) {
         return has(failure, SSLException.class)

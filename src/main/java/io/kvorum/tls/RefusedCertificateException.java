@@ -7,12 +7,19 @@ import java.security.cert.X509Certificate;
 final class RefusedCertificateException extends CertificateException {
     private static final long serialVersionUID = 1L;
 
+    private final String subject;
     private final String why;
 
     /** @param cause from which the TLS engines choose the alert that they send */
     RefusedCertificateException(X509Certificate certificate, String why, Throwable cause) {
         super(Certificates.describe(certificate) + ": " + why, cause);
+        this.subject = Certificates.describe(certificate);
         this.why = why;
+    }
+
+    /** As a clause around a verdict such as "is not trusted". A reason from the TLS engine is a sentence of its own. */
+    String clause(String verdict) {
+        return "the certificate " + subject + " " + verdict + (why.startsWith("it") ? " because " : ". ") + why;
     }
 
     String why() {

@@ -188,7 +188,7 @@ class TlsDialerTest {
     void an_expired_certificate_of_the_peer_is_named() {
         start("optional", expired("node2"));
 
-        assertUnsent(call(), "expired or not yet valid");
+        assertUnsent(call(), "CN=node2", "because it expired at", "Renew the certificate");
     }
 
     @Test

@@ -166,8 +166,8 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + names(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". To stop waiting for a new node and add it now, run"
-                        + " \"kvorum cluster join\"",
+                        + " \"kvorum cluster leave\". If the node is new, run \"kvorum cluster join\" to add it"
+                        + " without waiting",
                 absent);
     }
 
@@ -238,8 +238,8 @@ record MovePlanner(
         if (!nameless.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Zone-aware placement needs a zone for every node. Start " + names(nameless)
-                            + " with --set node.zone=NAME",
+                    "Zone-aware placement needs a zone for every node, but none is set for " + names(nameless)
+                            + ". Restart " + (nameless.size() == 1 ? "it" : "them") + " with --set node.zone=NAME",
                     Map.of("nodes", nameless));
         }
         Map<String, String> zones = new TreeMap<>(topology.ringMembers().zones());

@@ -94,7 +94,7 @@ public final class SnapshotWriter {
         long usable = SegmentWriter.usableBytes(disk);
         if (usable < expectedBytes) {
             throw new DiskFullException(
-                    "Not enough disk space for a snapshot, which needs about " + expectedBytes + " bytes (" + usable
+                    "Not enough disk space (the snapshot needs about " + expectedBytes + " bytes, " + usable
                             + " available)",
                     null);
         }

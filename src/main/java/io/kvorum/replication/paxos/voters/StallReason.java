@@ -3,6 +3,7 @@ package io.kvorum.replication.paxos.voters;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * What keeps a node from voting on all its keys, in words for an operator.
@@ -15,8 +16,8 @@ record StallReason(String text, boolean mayPass) {
             new StallReason("The node has just started and is waiting to hear from another member", true);
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
-    private static final String CONFIRM = "permanently stop any node of this cluster that is not on the member list."
-            + " Then run \"kvorum cluster confirm\" to resume conditional writes";
+    private static final String CONFIRM = "permanently stop any removed or unlisted nodes,"
+            + " then run \"kvorum cluster confirm\"";
 
     /**
      * Null when there is none.
@@ -30,7 +31,7 @@ record StallReason(String text, boolean mayPass) {
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
                     ? new StallReason(
-                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. First, "
+                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. To recover, "
                                     + CONFIRM,
                             false)
                     : awaiting("The first election of Paxos voters", tally.absentMembers());
@@ -77,7 +78,10 @@ record StallReason(String text, boolean mayPass) {
         return new StallReason(
                 "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
                         + names(voters.ids()) + "). Waiting for " + described(tally, others)
-                        + ". Start each missing voter with its original data directory. If that is not possible, " + CONFIRM,
+                        + (others.size() == 1
+                                ? ". Start it with its original data directory"
+                                : ". Start them with their original data directories")
+                        + ". As a last resort, " + CONFIRM,
                 true);
     }
 
@@ -86,10 +90,13 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying Paxos-managed keys from their previous replicas"
-                        + (gone.isEmpty() ? "" : ". It is waiting for " + described(tally, gone))
+                "The node is still copying keys from their previous replicas; try again later"
+                        + gone.stream()
+                                .map(voter -> ". Node " + voter.id()
+                                        + (tally.answers(voter.id()) ? " has lost its data" : " is not responding"))
+                                .collect(Collectors.joining())
                         + (troubles.isEmpty() ? "" : ". " + String.join(". ", troubles))
-                        + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM,
+                        + ". If copying cannot finish because most of a key's replicas are lost, " + CONFIRM,
                 true);
     }
 
