@@ -101,8 +101,7 @@ public record Caller(Kind kind, String name, Rights rights) {
     public KvorumException lacks(String right, String more) {
         return new KvorumException(
                 FailureCode.FORBIDDEN,
-                (kind == Kind.NODE ? "Node " : "The account ") + name + " lacks the " + right + " permission"
-                        + more,
+                (kind == Kind.NODE ? "Node " : "The account ") + name + " lacks the " + right + " permission" + more,
                 Map.of("right", right));
     }
 

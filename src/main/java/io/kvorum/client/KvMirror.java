@@ -125,8 +125,8 @@ public final class KvMirror implements AutoCloseable {
     }
 
     private static MirrorStatus unconfirmed(Instant syncedAt) {
-        String reason = "The mirror may be stale: it last synchronized over "
-                + WatchTransport.SILENCE.toSeconds() + " seconds ago. Check for a slow listener that delays updates";
+        String reason = "The mirror may be stale: it last synchronized over " + WatchTransport.SILENCE.toSeconds()
+                + " seconds ago. Check for a slow listener that delays updates";
         return new MirrorStatus(State.STALE, syncedAt, reason, null);
     }
 

@@ -77,7 +77,8 @@ final class BusFollowers {
         if (name == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The field \"" + FOLLOWER + "\" (the watch id) is missing; copy it from the reply that started the watch");
+                    "The field \"" + FOLLOWER
+                            + "\" (the watch id) is missing; copy it from the reply that started the watch");
         }
         return name;
     }

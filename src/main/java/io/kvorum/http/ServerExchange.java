@@ -298,9 +298,7 @@ final class ServerExchange implements Exchange {
             if (client.hasHungUp()) {
                 return "The client closed the connection";
             }
-            return pauses.hasDelayed(since, timeoutMillis)
-                    ? "The node's process was paused for too long"
-                    : null;
+            return pauses.hasDelayed(since, timeoutMillis) ? "The node's process was paused for too long" : null;
         };
     }
 

@@ -16,12 +16,11 @@ final class StartingAccess {
     /** To be asked once the accounts are read, before the node listens. */
     static void requireShut(KvorumConfig config, AccessControl access) {
         if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
-            throw new IllegalArgumentException(
-                    "The node would allow anonymous access on "
-                            + config.http().host() + ", which access.refuseOpen forbids. "
-                            + (config.access().required()
-                                    ? AccessConfig.HOW_TO_CLOSE
-                                    : "Remove access.required=false from the configuration."));
+            throw new IllegalArgumentException("The node would allow anonymous access on "
+                    + config.http().host() + ", which access.refuseOpen forbids. "
+                    + (config.access().required()
+                            ? AccessConfig.HOW_TO_CLOSE
+                            : "Remove access.required=false from the configuration."));
         }
     }
 

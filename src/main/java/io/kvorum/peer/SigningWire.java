@@ -61,9 +61,11 @@ public final class SigningWire implements Wire {
         }
         String error = reply.status() / 100 == 2 ? "" : PeerHttp.problem(reply).getMessage();
         if (error.endsWith(PeerHttp.NO_DETAILS)) {
-            return Future.failedFuture(new IOException("received an unsigned HTTP " + reply.status()
-                    + PeerHttp.NO_DETAILS
-                    + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
+            return Future.failedFuture(
+                    new IOException(
+                            "received an unsigned HTTP " + reply.status()
+                                    + PeerHttp.NO_DETAILS
+                                    + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
         }
         String said = error.isEmpty() ? "" : " The discarded reply said: " + error.replaceAll("[^ -~]", "?");
         return Future.failedFuture(new IOException(

@@ -173,7 +173,8 @@ public final class Forwarder {
                     inDoubt
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "An earlier attempt may have applied the write. The retry failed: " + why.getMessage())
+                                    "An earlier attempt may have applied the write. The retry failed: "
+                                            + why.getMessage())
                             : why);
         }
 

@@ -314,8 +314,8 @@ final class WritePath {
         if (request.forwarded() && asOf.version() == 0) {
             throw new KvorumException(
                     FailureCode.UNAVAILABLE,
-                    "The write was forwarded to a node with a different member list (epoch " + asOf.ring().epoch()
-                            + "). Try again once the membership change has reached all nodes");
+                    "The write was forwarded to a node with a different member list (epoch "
+                            + asOf.ring().epoch() + "). Try again once the membership change has reached all nodes");
         }
         List<String> live = replicas.nodes().stream()
                 .filter(ports.replicas()::admits)

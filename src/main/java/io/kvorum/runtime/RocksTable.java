@@ -222,8 +222,7 @@ final class RocksTable implements Table {
         // replayed.
         return writable && db != null
                 ? new DiskFullException(
-                        "RocksDB cannot write: disk quota exceeded. Increase the quota, then restart the node",
-                        e)
+                        "RocksDB cannot write: disk quota exceeded. Increase the quota, then restart the node", e)
                 : noRoom(e);
     }
 

@@ -19,8 +19,7 @@ final class CertificateFaults {
         hosts(config).forEach((host, setting) -> {
             if (!Certificates.names(own, host)) {
                 faults.put(
-                        "host " + host,
-                        "its subject alternative names do not include " + host + " (" + setting + ")");
+                        "host " + host, "its subject alternative names do not include " + host + " (" + setting + ")");
             }
         });
         boolean hasSecret = config.access().clusterSecretFile() != null;

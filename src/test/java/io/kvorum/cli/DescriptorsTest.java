@@ -34,6 +34,8 @@ class DescriptorsTest {
                 .start();
         String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(node.waitFor()).as(output).isZero();
-        assertThat(output).containsOnlyOnce("only 1000 files and sockets").containsOnlyOnce("accepts at most 500 connections");
+        assertThat(output)
+                .containsOnlyOnce("only 1000 files and sockets")
+                .containsOnlyOnce("accepts at most 500 connections");
     }
 }

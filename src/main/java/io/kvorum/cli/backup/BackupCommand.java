@@ -138,8 +138,9 @@ public final class BackupCommand extends ClientCommand {
             throw usage("FILE cannot be combined with --dir, which names the backup automatically");
         }
         if (partial) {
-            throw usage("--partial cannot be combined with --dir, because a partial backup could replace a complete one."
-                    + " Specify FILE instead");
+            throw usage(
+                    "--partial cannot be combined with --dir, because a partial backup could replace a complete one."
+                            + " Specify FILE instead");
         }
         int count = Objects.requireNonNullElse(keep, DEFAULT_KEEP);
         if (count < 1) {

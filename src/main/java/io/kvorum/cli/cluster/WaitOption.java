@@ -26,9 +26,8 @@ public final class WaitOption {
     @Option(
             names = "--wait-seconds",
             paramLabel = "TIME",
-            description =
-                    "Timeout for --wait, in seconds or as a duration such as 5m or 1h30m (default " + DEFAULT_SECONDS
-                            + "). On timeout, the command exits with status 5.")
+            description = "Timeout for --wait, in seconds or as a duration such as 5m or 1h30m (default "
+                    + DEFAULT_SECONDS + "). On timeout, the command exits with status 5.")
     private String seconds;
 
     /** To be called before anything is changed. */

@@ -312,8 +312,7 @@ public final class HttpExchange<T> {
             unanswered(
                     attempt,
                     new IOException(
-                            "the body is truncated or is not a Kvorum response (status " + answer.status() + ")",
-                            e));
+                            "the body is truncated or is not a Kvorum response (status " + answer.status() + ")", e));
             return;
         }
         succeed(attempt, result);

@@ -333,8 +333,8 @@ public final class PeerGate {
         return "Replication settings differ: " + node + " has " + placement + ", but " + caller + " has " + theirs
                 + ". quorum.n and cluster.vnodes must be the same on all nodes. "
                 + (alone
-                        ? "The cluster has only one member so far, so you can restart " + node + " with \"" + flags(theirs)
-                                + "\". Use these flags from then on"
+                        ? "The cluster has only one member so far, so you can restart " + node + " with \""
+                                + flags(theirs) + "\". Use these flags from then on"
                         : isNew
                                 ? "Restart the new node with \"" + flags(placement) + "\""
                                 : "Reconfigure and restart the node that differs from the rest of the cluster");

@@ -92,7 +92,8 @@ public final class KeyOptions {
         if (member != null && !member.equals(said)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The " + name + " header conflicts with the \"" + field.name() + "\" field in the body; send only one");
+                    "The " + name + " header conflicts with the \"" + field.name()
+                            + "\" field in the body; send only one");
         }
         return said;
     }

@@ -119,9 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info(
-                "This node is no longer a Paxos voter and is removing its Paxos-managed keys."
-                        + " The current voters have copies");
+        LOG.info("This node is no longer a Paxos voter and is removing its Paxos-managed keys."
+                + " The current voters have copies");
         return storage.discardReservedKeys();
     }
 
@@ -156,9 +155,9 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public void changed(VoterLists lists) {
         LOG.info(
-                    "The Paxos voters are now {} (voter list version {})",
-                    lists.inForce().ids(),
-                    lists.name());
+                "The Paxos voters are now {} (voter list version {})",
+                lists.inForce().ids(),
+                lists.name());
     }
 
     @Override

@@ -74,8 +74,7 @@ public final class ClusterMeters {
     /** Shows whether conditional writes wait for voters. */
     public static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
-                .description(
-                        "1 while a Paxos voter change is pending or this node is catching up before it can vote")
+                .description("1 while a Paxos voter change is pending or this node is catching up before it can vote")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Paxos requests rejected because this node had no voter list or could not vote")

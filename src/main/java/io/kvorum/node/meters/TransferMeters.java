@@ -27,9 +27,8 @@ public final class TransferMeters implements TransferListener {
                 .description("Times this node detected that it had lost data")
                 .register(registry);
         Gauge.builder("kvorum.transfer.pending", view, shown -> shown.isTransferring() ? 1 : 0)
-                .description(
-                        "1 while this node is joining, taking part in a layout change, or not yet able to serve"
-                                + " all its key ranges")
+                .description("1 while this node is joining, taking part in a layout change, or not yet able to serve"
+                        + " all its key ranges")
                 .register(registry);
     }
 

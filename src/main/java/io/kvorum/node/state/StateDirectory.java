@@ -42,8 +42,7 @@ public final class StateDirectory {
         try (InputStream in = disk.read(file.name())) {
             return Optional.of(file.decoder().decode(in.readAllBytes()));
         } catch (MalformedRecordException e) {
-            String why = String.valueOf(e.getMessage()).replace("Invalid member list: ", "");
-            String damage = file.name() + " is corrupt (" + why + ")";
+            String damage = file.name() + " is corrupt (" + e.getMessage() + ")";
             if (file.onDamage() == StateFile.OnDamage.WARN) {
                 LOG.warn("{}. {}", damage, file.withoutIt());
             } else {

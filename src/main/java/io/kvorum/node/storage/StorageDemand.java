@@ -69,8 +69,8 @@ record StorageDemand(List<String> keys, long bytes) {
         } else if (question instanceof StorageMessages.AskJournal ask) {
             return ofKeys(filters(ask.request()).filter(KeyFilter::exact).map(KeyFilter::prefix), 0);
         }
-        throw new IllegalArgumentException("Unknown storage message type "
-                + question.getClass().getName() + ". Report this as a bug");
+        throw new IllegalArgumentException(
+                "Unknown storage message type " + question.getClass().getName() + ". Report this as a bug");
     }
 
     private static Stream<KeyFilter> filters(JournalMessages.Request request) {

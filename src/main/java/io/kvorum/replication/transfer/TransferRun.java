@@ -171,8 +171,7 @@ final class TransferRun {
         } else if (page.total() != pull.count) {
             failed(
                     pull,
-                    new IllegalStateException(
-                            "Expected " + page.total() + " records, but received " + pull.count));
+                    new IllegalStateException("Expected " + page.total() + " records, but received " + pull.count));
         } else if (page.state() == TransferPage.State.RECEIVING) {
             pull.receiving = true;
             failed(pull, new IllegalStateException("The source node is still receiving its own key ranges"));

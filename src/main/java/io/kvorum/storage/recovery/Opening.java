@@ -53,7 +53,8 @@ public final class Opening {
             hasWarned = true;
             listener.notice("The in-memory store reached its limit after loading " + (progress.bytesRead() >> 20)
                     + " MiB of the "
-                    + (progress.bytesTotal() >> 20) + " MiB on disk. The node will try to load the rest anyway. If that fails, "
+                    + (progress.bytesTotal() >> 20)
+                    + " MiB on disk. The node will try to load the rest anyway. If that fails, "
                     + MEMORY_REMEDY);
         }
     }

@@ -342,8 +342,7 @@ public final class MemoryStore implements Store, RecordMemory {
 
         private Packed packed() {
             if (asOf != changes) {
-                throw new IllegalStateException(
-                        "Invariant violated: stale reference to the record for the key " + key);
+                throw new IllegalStateException("Invariant violated: stale reference to the record for the key " + key);
             }
             return packed;
         }

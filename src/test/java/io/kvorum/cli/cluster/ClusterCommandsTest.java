@@ -250,7 +250,8 @@ class ClusterCommandsTest extends CliTest {
                 .put("detail", "Its signature is 7200 s from this node's time: set the clocks of both nodes");
         node.route("GET /cluster/status", 200, status);
 
-        assertThat(run("cluster", "status").succeeded().out()).contains("Check the clock on node-two. It is so far off");
+        assertThat(run("cluster", "status").succeeded().out())
+                .contains("Check the clock on node-two. It is so far off");
     }
 
     @Test

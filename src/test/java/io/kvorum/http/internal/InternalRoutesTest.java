@@ -231,7 +231,8 @@ class InternalRoutesTest {
         api.topology = Topology.initial(List.of(new Member("node1", "localhost:8080")));
         try {
             assertThat(replicate(lines(record("a")), joining).json().getString("detail"))
-                    .contains("only one member so far, so you can restart node1 with \"--n 3 --set cluster.vnodes=150\"");
+                    .contains(
+                            "only one member so far, so you can restart node1 with \"--n 3 --set cluster.vnodes=150\"");
         } finally {
             api.topology = before;
         }

@@ -106,8 +106,7 @@ class ListRoutesTest {
         assertThat(api.send("GET", "/kv?prefix=" + "a".repeat(1_025)).json().getString("detail"))
                 .contains("\"prefix\" is 1025 bytes");
         assertThat(api.send("GET", "/kv", "Accept", "text/html").status()).isEqualTo(406);
-        assertThat(api.send("GET", "/kv/k?limit=5").json().getString("detail"))
-                .contains("\"limit\" is not known.");
+        assertThat(api.send("GET", "/kv/k?limit=5").json().getString("detail")).contains("\"limit\" is not known.");
     }
 
     /** The next piece of a body; null at its end. */

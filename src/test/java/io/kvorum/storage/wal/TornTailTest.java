@@ -262,7 +262,10 @@ class TornTailTest {
 
             StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
                     .opened();
-            assertThat(salvaged.notices).singleElement().asString().contains("Salvage skipped 1 corrupt region: " + WAL);
+            assertThat(salvaged.notices)
+                    .singleElement()
+                    .asString()
+                    .contains("Salvage skipped 1 corrupt region: " + WAL);
             assertSound(rig.restart(salvaged.disk.afterKill()).opened());
         }
     }

@@ -165,7 +165,8 @@ public final class VoterCodec {
             lacking.put(number, KeyRanges.parse(json.text("lacks" + number)));
         }
         if (!lacking.getOrDefault(settled, KeyRanges.NONE).isEmpty()) {
-            throw MalformedRecordException.content("a voter change is marked complete but still has key ranges to copy");
+            throw MalformedRecordException.content(
+                    "a voter change is marked complete but still has key ranges to copy");
         }
         return new VotingRights(
                 Voter.parse(json.text("voter")),
