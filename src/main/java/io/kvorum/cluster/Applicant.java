@@ -61,8 +61,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                         FailureCode.MEMBER_CONFLICT,
                         id
                                 + " already has data, and only an empty node can join this single-node cluster. Save"
-                                + " its keys with \"kvorum export\", restart it with an empty --data-dir, then run"
-                                + " \"kvorum import\"")
+                                + " the joining node's keys with \"kvorum export\", restart that node with an empty"
+                                + " --data-dir, then run \"kvorum import\"")
                 : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
     }
 

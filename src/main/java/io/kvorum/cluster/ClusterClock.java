@@ -117,7 +117,7 @@ public final class ClusterClock implements Clock {
         String by = seconds(Math.abs(now.offsetMillis()));
         String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
         String limit = ", but clock.maxSkewMs allows only " + seconds(maxSkewMillis) + ". ";
-        String refuses = "Until then, the node rejects requests that depend on the time, such as TTL writes."
+        String refuses = "Meanwhile, the node rejects requests that depend on the time, such as TTL writes."
                 + " It also does not purge deleted or expired keys.";
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
@@ -128,7 +128,7 @@ public final class ClusterClock implements Clock {
             case DISPUTED ->
                 differs + "other members' clocks" + limit + "Synchronize the clocks (check NTP). " + refuses;
             case JUMPED ->
-                "The node's clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
+                "The clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
                         + ", and too few members have confirmed the new time. "
                         + "Correct the clock (check NTP), or restart the node to accept the new time. " + refuses;
         };

@@ -118,7 +118,7 @@ class CredentialsTest {
     void a_failed_handshake_sends_nothing_and_names_cause_and_remedy() {
         isNotSent(
                 tls(new TestAuthority(directory.resolve("other")).node("node1"), "TLSv1.3"),
-                "not issued by a CA",
+                "does not chain to a trusted CA",
                 "CN=node1",
                 "--cacert");
         isNotSent(
@@ -129,7 +129,8 @@ class CredentialsTest {
                         authority.node(
                                 "old", node -> node.addSanIpAddress("127.0.0.1").notAfter(yesterday)),
                         "TLSv1.3"),
-                "has expired. Renew");
+                "because it expired at",
+                "Renew the node's certificate");
         isNotSent(plain(FailureCode.NOT_FOUND).authorities(authority.file()), "Use http://");
     }
 

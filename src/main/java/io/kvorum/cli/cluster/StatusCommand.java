@@ -121,7 +121,7 @@ public final class StatusCommand extends ClientCommand {
             JsonObject node = (JsonObject) member;
             String detail = clockFault(node);
             if (detail != null) {
-                lines.append("%n%nCheck the clock on %s. %s".formatted(node.getString("id"), detail));
+                lines.append("%n%nWarning for %s: %s".formatted(node.getString("id"), detail));
             }
         }
         return lines.toString();
@@ -131,7 +131,8 @@ public final class StatusCommand extends ClientCommand {
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         return silence != null && silence.contains("set the clocks")
-                ? "It is so far off that the node you queried cannot communicate with " + node.getString("id") + "."
+                ? "The clock is so far off that the node you queried cannot communicate with "
+                        + node.getString("id") + "."
                 : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 

@@ -141,7 +141,7 @@ public final class BackupReader implements Items {
                     "the backup is corrupt. Lines are missing or out of order (" + keys + " keys read)");
         }
         if (lines.next() != null) {
-            throw new DamagedException("the backup has extra data after its last line");
+            throw new DamagedException("the backup has extra data after its end marker");
         }
         return null;
     }

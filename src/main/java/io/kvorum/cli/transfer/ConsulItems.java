@@ -50,8 +50,7 @@ final class ConsulItems extends RecordItems {
             scope = own;
         } else if (!scope.equals(own)) {
             throw new NotReadable(
-                    "the file mixes Consul namespaces or partitions, which Kvorum does not support. Import each"
-                            + " namespace or partition from a separate file");
+                    "cannot import several Consul namespaces or partitions at once. Use a separate file for each");
         }
     }
 

@@ -55,7 +55,7 @@ final class CsvHeader {
             }
             if (places.size() > 1) {
                 throw new IOException("the header has " + places.size() + " columns named \"" + heading
-                        + "\". Give the column you want to import a unique name");
+                        + "\". Rename the columns so that each name is unique");
             }
             columns.put(column, places.get(0));
         }

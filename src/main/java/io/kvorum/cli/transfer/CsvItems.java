@@ -237,7 +237,9 @@ final class CsvItems implements Items {
         if (unread.isEmpty()) {
             return List.of();
         }
-        return List.of("ignored the " + (unread.size() == 1 ? "column " : "columns ") + String.join(", ", unread)
+        int last = unread.size() - 1;
+        String others = last == 0 ? "column " : "columns " + String.join(", ", unread.subList(0, last)) + " and ";
+        return List.of("ignored the " + others + unread.get(last)
                 + ". Use --expires-column, --ttl-column or --type-column to import a column, or --ignore-column to"
                 + " silence this warning");
     }
@@ -249,7 +251,7 @@ final class CsvItems implements Items {
 
     /** What a file needs that is taken for a table, for the one who has another. */
     static String expected(CsvOptions options) {
-        return "CSV with the columns \"" + options.heading(Column.KEY) + "\" and \"" + options.heading(Column.VALUE)
-                + "\"";
+        return "a CSV file with the columns \"" + options.heading(Column.KEY) + "\" and \""
+                + options.heading(Column.VALUE) + "\"";
     }
 }

@@ -152,9 +152,9 @@ public final class ExpiryItems implements Items {
     }
 
     private static NotReadable notAMoment(String text) {
-        return new NotReadable("the expiry time " + RawJson.string(text) + " is invalid. Use a date in 1970 or later"
-                + " (such as 2030-12-24 20:15:30+01) or a Unix time, or leave it empty. For durations, use"
-                + " --ttl-column");
+        return new NotReadable("the expiry time " + RawJson.string(text) + " is invalid. Use the format"
+                + " 2030-12-24 20:15:30+01 or a Unix time, or leave it empty. The year must be 1970 or later. For"
+                + " durations, use --ttl-column");
     }
 
     /** What is none of the spellings known here goes to the node, which reads it or says what is wrong. */

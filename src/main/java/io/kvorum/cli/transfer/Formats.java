@@ -48,7 +48,7 @@ public final class Formats {
     private static Items table(BufferedInputStream source, CsvOptions options) throws IOException {
         CsvItems table = CsvItems.openOrNull(source, head(source, HEAD_BYTES), options);
         if (table == null) {
-            throw new IOException("the file is neither JSON nor " + CsvItems.expected(options)
+            throw new IOException("expected JSON, or " + CsvItems.expected(options)
                     + ". If the columns have other names, use --key-column and --value-column");
         }
         return table;

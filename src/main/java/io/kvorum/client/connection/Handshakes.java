@@ -40,26 +40,26 @@ public final class Handshakes {
         }
         String reason = HandshakeFailures.reason(failure);
         if (has(failure, CertificateExpiredException.class)) {
-            return "the node's certificate has expired. Renew it, or check this machine's clock. Cause: " + reason;
+            return HandshakeFailures.refusal(failure, "was rejected")
+                    + ". Renew the node's certificate, or check this machine's clock";
         }
         if (has(failure, CertificateNotYetValidException.class)) {
-            return "the node's certificate is not valid yet. Check this machine's clock. Cause: " + reason;
+            return HandshakeFailures.refusal(failure, "was rejected") + ". Check this machine's clock";
         }
         if (WRONG_NAME.matcher(reason).find()) {
             return "the node's certificate is not valid for " + endpoint.host()
-                    + ". Use a host name listed in the certificate, or reissue the certificate for this host. Cause: "
-                    + reason;
+                    + ". Use a host name listed in the certificate, or reissue the certificate with this name";
         }
         if (refusedOurCertificate(failure)) {
             return "the node rejected the client certificate. Check that the certificate has not expired, allows"
                     + " clientAuth, and was issued by a CA that the node trusts";
         }
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
-            return "the node's certificate was not issued by a CA that this client trusts. Specify the cluster's CA"
-                    + " with --cacert or KvClientOptions.authorities. Cause: " + reason;
+            return HandshakeFailures.refusal(failure, "was rejected")
+                    + ". Specify the cluster's CA with --cacert, or with KvClientOptions.authorities in Java";
         }
         if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
-            return "the node's certificate cannot be used for a TLS server and must be replaced. Cause: " + reason;
+            return "the node's certificate must be replaced. Cause: " + reason;
         }
         return "the TLS handshake failed. Check that the port speaks TLS 1.2 or 1.3, or use http://. Cause: " + reason;
     }
@@ -70,8 +70,8 @@ public final class Handshakes {
             return refusal;
         }
         String detail = refusal.detail()
-                + ". A client certificate requires https and a CA listed in the node's tls.authoritiesFile or"
-                + " tls.clientAuthoritiesFile";
+                + ". Client certificates work only over https and must be issued by a CA in the node's"
+                + " tls.authoritiesFile or tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),
                 refusal.status(),

@@ -226,8 +226,8 @@ public record HttpCall<T>(
                         new Failure(FailureCode.TOO_LARGE.code(), status, TOO_LARGE_FOR_PROXY, requestId, null));
             }
             if (HEAD_TOO_LONG.contains(status)) {
-                String detail = "A proxy rejected the URL or headers as too long (" + status
-                        + "). Use a shorter key or token, or increase the proxy's limit";
+                String detail = "A proxy rejected the URL or headers as too long."
+                        + " Use a shorter key or token, or increase the proxy's limit";
                 return Exceptions.rejected(new Failure("", status, detail, requestId, null));
             }
             boolean wasTurnedAway = status >= 300 && status < 500 && !GAVE_UP.contains(status);

@@ -239,7 +239,7 @@ class ClusterCommandsTest extends CliTest {
 
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
-                .endsWith("Check the clock on node-two. It is ahead.");
+                .endsWith("Warning for node-two: It is ahead.");
     }
 
     @Test
@@ -251,7 +251,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
 
         assertThat(run("cluster", "status").succeeded().out())
-                .contains("Check the clock on node-two. It is so far off");
+                .contains("Warning for node-two: The clock is so far off");
     }
 
     @Test

@@ -87,7 +87,7 @@ class BackupTest {
         Collections.swap(swapped, 1, 2);
         assertThatThrownBy(() -> verify(String.join("\n", swapped))).hasMessageContaining("out of order");
         assertThatThrownBy(() -> verify(String.join("\n", lines) + "\n" + lines.get(1)))
-                .hasMessageContaining("after its last line");
+                .hasMessageContaining("after its end marker");
     }
 
     @Test

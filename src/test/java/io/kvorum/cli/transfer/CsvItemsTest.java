@@ -91,6 +91,6 @@ class CsvItemsTest {
                 .startsWith(PLAIN)
                 .last()
                 .asString()
-                .startsWith("ignored the columns \"expires_at\", number 5. Use --expires-column");
+                .startsWith("ignored the columns \"expires_at\" and number 5. Use --expires-column");
     }
 }

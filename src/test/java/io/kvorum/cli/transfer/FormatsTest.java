@@ -309,7 +309,7 @@ class FormatsTest {
     @Test
     void what_is_no_table_of_keys_is_refused_as_a_whole() {
         assertThatThrownBy(() -> read("a,1\nb,2\n"))
-                .hasMessageContaining("CSV with the columns \"key\" and \"value\"")
+                .hasMessageContaining("a CSV file with the columns \"key\" and \"value\"")
                 .hasMessageContaining("--key-column");
         assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4, 0, 0}))
                 .hasMessageContaining("spreadsheet or an" + " archive");

@@ -67,7 +67,7 @@ class OtherStoresTest {
                         "1: key \"a\": field \"value\" is not valid base64",
                         "1: key \"/w==\": the base64 key does not decode to valid UTF-8",
                         ONE,
-                        "imported 1 leased key without a TTL, because etcd exports omit lease expiry times");
+                        "1 leased key will never expire, because etcd exports omit lease expiry times");
     }
 
     @Test
@@ -93,8 +93,8 @@ class OtherStoresTest {
                         ONE,
                         "{\"key\":\"logo\",\"valueBase64\":\"/9g=\"}",
                         "4: key \"typed\": field \"value\" is not valid base64",
-                        "5: key \"a\": the file mixes Consul namespaces or partitions, which Kvorum does not support."
-                                + " Import each namespace or partition from a separate file",
+                        "5: key \"a\": cannot import several Consul namespaces or partitions at once."
+                                + " Use a separate file for each",
                         "dropped the Consul flags of 1 key, because Kvorum does not support flags");
     }
 }
