@@ -40,12 +40,10 @@ public record Account(
         }
         if (Stream.of(sha256, commonName, jwtSubject).filter(Objects::nonNull).count() != 1) {
             throw new IllegalArgumentException(
-                    "an account must have exactly one of \"sha256\" (token hash), \"commonName\" (client certificate)"
-                            + " or \"jwtSubject\"");
+                    "exactly one of \"sha256\", \"commonName\" or \"jwtSubject\" is required");
         }
         if (sha256 != null && !SHA256.matcher(sha256).matches()) {
-            throw new IllegalArgumentException(
-                    "\"sha256\" must be 64 hex digits (the hash of the token, not the token itself)");
+            throw new IllegalArgumentException("\"sha256\" must be a hash of 64 hex digits, not the token itself");
         }
         sha256 = sha256 == null ? null : sha256.toLowerCase(Locale.ROOT);
     }

@@ -76,8 +76,7 @@ public final class AccountsCodec {
             try {
                 accounts.add(account(json));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "account number " + (accounts.size() + 1) + " is malformed; " + e.getMessage(), e);
+                throw new IllegalArgumentException("in entry " + (accounts.size() + 1) + ", " + e.getMessage(), e);
             }
         }
         return new Accounts(accounts);
@@ -98,7 +97,7 @@ public final class AccountsCodec {
     private static Account account(JsonNode json) {
         if (!json.isObject() || !json.properties().stream().allMatch(member -> MEMBERS.contains(member.getKey()))) {
             throw new IllegalArgumentException(
-                    "expected an object with no fields other than " + String.join(", ", MEMBERS));
+                    "the account must be an object with only these fields: " + String.join(", ", MEMBERS));
         }
         if (json.has("revoked") && !json.get("revoked").isBoolean()) {
             throw new IllegalArgumentException("\"revoked\" must be true or false");
@@ -126,8 +125,8 @@ public final class AccountsCodec {
         json.forEach(word -> words.add(word.asText()));
         if (!json.isArray() || !words.stream().allMatch(Rights::isOne)) {
             throw new IllegalArgumentException(
-                    "\"rights\" must be an array that contains only read:PREFIX, write:PREFIX, monitor or admin (in"
-                            + " lower case)");
+                    "\"rights\" must be an array. Valid values are read:PREFIX, write:PREFIX, monitor and admin"
+                            + " (case-sensitive)");
         }
         return Rights.of(words);
     }

@@ -106,8 +106,7 @@ public final class JsonObjects {
             return Json.encodeToBuffer(value).getBytes();
         } catch (EncodeException e) {
             throw new KvorumException(
-                    FailureCode.INVALID_REQUEST,
-                    shape.what() + " contains a value that cannot be encoded as JSON: " + e.getMessage());
+                    FailureCode.INVALID_REQUEST, shape.what() + " contains an unsupported value. " + e.getMessage());
         }
     }
 }

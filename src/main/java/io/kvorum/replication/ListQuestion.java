@@ -188,8 +188,7 @@ final class ListQuestion {
             alarm.cancel();
             answer.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Cannot list all keys because too few members responded (each key needs " + required
-                            + " of its replicas)"
+                    "Cannot list all keys because too few replicas responded (" + required + " required per key)"
                             + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));
         }

@@ -39,8 +39,8 @@ class AccountsCodecTest {
     kvt_secret                                                        | line 1
     {"name":"a","sha256":"kvt_secret","rights":[]}                    | not the token
     {"name":"a","rights":[]}                                          | exactly one of
-    {"name":"a","commonName":"a","rights":["Read:a"]}                 | lower case
-    {"name":"a","commonName":"a","rights":[],"expire":"kvt_secret"}   | no fields other than
+    {"name":"a","commonName":"a","rights":["Read:a"]}                 | case-sensitive
+    {"name":"a","commonName":"a","rights":[],"expire":"kvt_secret"}   | only these fields
     {"name":"a","commonName":"a","rights":[],"expires":"90d"}         | a timestamp
     {"name":"a","commonName":"a","rights":[],"revoked":"true"}        | true or false
     {"name":"a","commonName":"a","rights":[],"rights":["admin"]}      | duplicate field

@@ -102,7 +102,7 @@ class RunbookIT {
         startAll();
         run("kvorum backup --dir /backups --keep 1");
 
-        assertThatThrownBy(() -> follow("All disks are lost", 0)).hasMessageContaining("a cluster that was recreated");
+        assertThatThrownBy(() -> follow("All disks are lost", 0)).hasMessageContaining("the cluster was recreated");
         run("files=(/backups/*.backup); kvorum restore ${files[0]}");
         assertRecovered();
     }

@@ -36,7 +36,7 @@ final class AccountsOption {
     @Option(
             names = "--conf",
             paramLabel = "FILE",
-            description = "Node configuration file to read access.accountsFile from (env KVORUM_CONF).")
+            description = "Configuration file that sets access.accountsFile (env KVORUM_CONF).")
     private String conf;
 
     NamedFile find(Console console) {

@@ -150,8 +150,8 @@ public final class TokenCreateCommand implements Runnable {
                     Exit.CONFLICT,
                     "account_exists",
                     "The account \"" + other.name()
-                            + "\" already uses this JWT subject. To change its permissions, revoke the account and"
-                            + " create it again under the same name");
+                            + "\" already uses this JWT subject. Choose another subject, or revoke and recreate \""
+                            + other.name() + "\"");
         }
     }
 
@@ -164,7 +164,7 @@ public final class TokenCreateCommand implements Runnable {
                     + " not a pattern");
         }
         if (commonName != null && (commonName.isBlank() || commonName.matches("(?i)/?CN *=.*"))) {
-            throw usage("--common-name must be a name without the \"CN=\" prefix, such as \"shop\"");
+            throw usage("--common-name must be a plain name, such as \"shop\" rather than \"CN=shop\"");
         }
         try {
             return new Account(
@@ -247,9 +247,8 @@ public final class TokenCreateCommand implements Runnable {
 
     private String howToLogIn() {
         if (jwtSubject != null) {
-            return "The account has no token; clients pass their JWT with --token-file. Every node must have"
-                    + " jwt.keysFile set and run version 0.3.0 or later. Older versions reject an accounts file"
-                    + " that contains a JWT account.";
+            return "Clients pass their JWT with --token-file. All nodes need jwt.keysFile and version 0.3.0 or later;"
+                    + " older nodes will reject this accounts file.";
         }
         return commonName == null
                 ? "The token is shown only once; clients pass it with KVORUM_TOKEN or --token-file."

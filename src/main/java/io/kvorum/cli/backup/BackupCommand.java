@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "%nThe backup is written under a temporary name and renamed when complete.",
-            "The output file is readable only by its owner. If it overwrites an existing",
-            "file, the existing permissions are preserved.",
+            "A new output file is readable only by its owner. An existing file keeps its",
+            "permissions when overwritten.",
             "%nExamples:",
             "  kvorum backup monday.backup",
             "  kvorum backup users.backup --prefix user:",
@@ -212,7 +212,7 @@ public final class BackupCommand extends ClientCommand {
                     "A backup must read all keys" + Writing.under(prefix)
                             + ", but this account can read only some of them. Use an account created with --read '"
                             + prefix
-                            + "', or choose a narrower --prefix");
+                            + "', or limit the backup with --prefix");
         });
         if (partial) {
             cluster.acceptTooFewReplicas();

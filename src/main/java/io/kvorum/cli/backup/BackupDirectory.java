@@ -69,8 +69,7 @@ final class BackupDirectory {
         List<Backup> candidates = of(typed).candidates(warning -> console.tell("warning: " + warning));
         if (candidates.size() > 1) {
             Backup.table(candidates).takeLines().forEach(console::tell);
-            throw new IOException(
-                    "cannot choose a backup because " + doubt(candidates) + ". Specify one of the files above");
+            throw new IOException(doubt(candidates) + ". Specify one of the files above");
         }
         return announce(typed, candidates, console).get(0);
     }
@@ -93,25 +92,23 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        String lead = paths.size() == 1
-                ? "the newest backup is "
-                : "verifying several backups because " + doubt(backups) + ": ";
+        String lead = paths.size() == 1 ? "the newest backup is " : doubt(backups) + ". Verifying ";
         console.tell(lead + String.join(", ", paths));
         return paths;
     }
 
     private static String doubt(List<Backup> candidates) {
         if (!candidates.stream().allMatch(Backup::isReadable)) {
-            return "the newest backup in the directory cannot be read";
+            return "the newest backup is unreadable";
         }
         if (candidates.stream().map(Backup::prefix).distinct().count() > 1) {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "a newer backup has fewer than half as many keys as an older one";
+            return "newer backups may be missing data, as the key count dropped by more than half";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
-                ? "the directory contains backups of different clusters, or of a cluster that was recreated"
+                ? "the backups come from different clusters, or the cluster was recreated"
                 : "some backups in the directory do not record which cluster they came from";
     }
 
@@ -226,10 +223,9 @@ final class BackupDirectory {
         series.candidates().stream()
                 .skip(1)
                 .filter(backup -> !expired.contains(backup))
-                .forEach(backup ->
-                        warn.accept("the key count has dropped by more than half since " + backup.name() + " ("
-                                + Writing.keys(backup.keys()) + ") was taken. Keeping that backup; delete it if the"
-                                + " keys were removed on purpose"));
+                .forEach(backup -> warn.accept("not removing " + backup.name() + ", which has "
+                        + Writing.keys(backup.keys()) + ". The key count has since dropped by more than half."
+                        + " Delete the file if the drop was intended"));
         warnOfOtherOrigins(older, added, warn);
     }
 

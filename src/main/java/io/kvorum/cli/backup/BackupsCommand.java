@@ -133,7 +133,7 @@ public final class BackupsCommand {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(paramLabel = "TIME", description = "How long to sleep, such as 30m, 1h or a number of seconds.")
+        @Parameters(paramLabel = "TIME", description = "How long to wait before exiting, such as 90s, 30m or 1h.")
         private String time;
 
         @Override

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
             "5:the cluster is unreachable or too few replicas responded; continue with --resume"
         },
         footer = {
-            "%nThe output file is readable only by its owner. If it overwrites an existing",
-            "file, the existing permissions are preserved.",
+            "%nA new output file is readable only by its owner. An existing file keeps its",
+            "permissions when overwritten.",
             "%nExamples:",
             "  kvorum export keys.ndjson",
             "  kvorum export --prefix user: | jq -r .key",
@@ -79,7 +79,7 @@ public final class ExportCommand extends ClientCommand {
         }
         askOften(r.applied(
                 this::quorum,
-                "Use \"--r one\" to export from the available nodes",
+                "To export from the available nodes, lower the read quorum with \"--r one\"",
                 cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
                     if (toFile) {
                         toFile(cluster);

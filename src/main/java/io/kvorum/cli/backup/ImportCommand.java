@@ -23,10 +23,9 @@ import picocli.CommandLine.Parameters;
         description = "Import keys from a file. Safe to repeat.",
         exitCodeList = {
             "0:all keys were written, except expired ones",
-            "1:the file cannot be read or parsed, or the import finished but some entries were rejected"
-                    + " (error code \"not_taken\")",
+            "1:the file cannot be read or parsed, or some entries were rejected",
             ExitStatusHelp.USAGE,
-            "5:the cluster stopped accepting writes; some may have been applied. Run the import again"
+            "5:the cluster became unavailable and the import may be incomplete. Run it again"
         },
         footer = {
             "%nFormats (detected automatically; the file may be gzipped):",
@@ -56,7 +55,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "The file's format, if it cannot be detected: ${COMPLETION-CANDIDATES}.")
+            description = "Input format (default: auto-detect). One of: ${COMPLETION-CANDIDATES}.")
     private FileFormat format;
 
     @Mixin
@@ -65,7 +64,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--time-zone",
             paramLabel = "ZONE",
-            description = "Time zone for expiry times that do not specify one, such as UTC, +01:00 or Europe/Berlin.")
+            description = "Default time zone for expiry times, such as UTC, +01:00 or Europe/Berlin.")
     private ZoneId zone;
 
     @Option(

@@ -30,13 +30,13 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
             "4:the cluster is not empty (use --missing-only or --overwrite), or is being upgraded",
-            "5:the cluster stopped accepting writes; some may have been applied. Run the restore again"
+            "5:the cluster became unavailable and the restore may be incomplete. Run it again"
                     + " with --missing-only or --overwrite"
         },
         footer = {
-            "%nA file is verified in full before anything is written, and rejected if it is",
-            "corrupt or modified. Standard input is verified line by line as it is",
-            "restored. Expired values are skipped.",
+            "%nFiles are verified before the restore starts; corrupt or altered files are",
+            "rejected. Standard input is verified line by line during the restore. Expired",
+            "values are skipped.",
             "%nExamples:",
             "  kvorum restore monday.backup",
             "  kvorum restore monday.backup.gz --overwrite",
@@ -49,14 +49,14 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--overwrite",
-            description = "Restore into a non-empty cluster, overwriting keys that are in the backup and keeping the"
-                    + " rest.")
+            description = "Restore into a non-empty cluster, replacing existing values. Keys not in the backup are"
+                    + " kept.")
     private boolean overwrite;
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys, without overwriting concurrent writes. From then on, reading or"
-                    + " writing a restored key requires a majority of its replicas.")
+            description = "Restore only missing keys. Uses conditional writes, so later reads and writes of these keys"
+                    + " need a majority of replicas, regardless of quorum.")
     private boolean missingOnly;
 
     @Option(
@@ -163,10 +163,12 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     private String forecast(ImportRun run) {
-        String existing = (missingOnly ? ", keep " : ", replacing ") + run.existing() + " already in the cluster";
+        String existing = missingOnly
+                ? ", keep " + run.existing() + " already in the cluster"
+                : " (" + run.existing() + " already in the cluster)";
         return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
                 + (run.existing() == 0 ? "" : existing)
-                + (run.ended() == 0 ? "" : ", and skip " + run.ended() + " that had expired");
+                + (run.ended() == 0 ? "" : " and skip " + run.ended() + " that had expired");
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {

@@ -165,10 +165,10 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after losing a majority of the Paxos voters. The current members"
-                        + " become the new voters.",
-                "First make sure that all former members are stopped and will never be restarted with their old data."
-                        + " Otherwise, two conflicting conditional writes could both succeed."
+                "Resume conditional writes after losing a majority of the nodes that vote on them. The current"
+                        + " members take over.",
+                "Stop all removed nodes first, and never restart them with their old data. If one is running,"
+                        + " conflicting writes could both succeed."
             },
             exitCodeList = {
                 "0:the current members are the Paxos voters",
@@ -192,7 +192,7 @@ public final class ClusterCommand {
 
     @Command(
             name = "ring",
-            description = "Show each member's share of the hash ring. Use \"-o json\" to list every token.",
+            description = "Show each member's share of the hash ring. Use \"-o json\" to list ring positions.",
             exitCodeList = {
                 "0:the ring was printed",
                 ExitStatusHelp.REFUSED,

@@ -151,7 +151,7 @@ class TokenCommandTest extends CliTest {
                 "shop --all --expires 2001-01-01 | future",
                 "shop --all --jwt-subject system:serviceaccount:shop:* | not a pattern",
                 "shop --all --jwt-subject a --common-name b | not both",
-                "shop --all --common-name CN=shop | must be a name without the"
+                "shop --all --common-name CN=shop | must be a plain name, such as"
             })
     void a_slip_makes_no_account(String words, String hint) {
         assertThat(token("create " + words).failed(2, "usage").err()).contains(hint);

@@ -504,7 +504,7 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", all, "--overwrite", "--dry-run")
                         .succeeded()
                         .out())
-                .startsWith("would restore 5 keys, replacing 2 ");
+                .startsWith("would restore 5 keys (2 already in the cluster)");
         assertThat(kvorum("restore", part.toString(), "--dry-run").succeeded().out())
                 .isEqualTo("would restore 3 keys, only keys with the prefix \"k0001\"\n");
         assertThat(kvorum("restore", all, "--prefix", "typo").err()).contains("warning: the backup has no keys");
