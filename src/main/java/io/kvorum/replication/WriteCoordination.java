@@ -224,6 +224,10 @@ final class WriteCoordination {
     }
 
     private static String naming(String lead, List<String> nodes) {
-        return nodes.isEmpty() ? "" : lead + String.join(", ", nodes);
+        if (nodes.isEmpty()) {
+            return "";
+        }
+        int last = nodes.size() - 1;
+        return lead + (last == 0 ? "" : String.join(", ", nodes.subList(0, last)) + " and ") + nodes.get(last);
     }
 }

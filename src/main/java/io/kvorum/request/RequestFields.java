@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag differs. Reads with `wait` block until the ETag changes");
+            "writes only if the current ETag differs. With `wait`, a read blocks until it changes");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "promises no more retries of this key's writes with `id` timestamps up to this time");
+            "tells the server that this key's writes up to this time are never retried");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -201,11 +201,11 @@ public final class RequestFields {
 
     public static final RequestField<Window> WINDOW = new RequestField<>(
             "window",
-            ofAttempt("a Unix millisecond range like `1763846033123-1763846033223`", Window::parse),
+            ofAttempt("two Unix times in milliseconds, like `1763846033123-1763846033223`", Window::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "rejects an unconditional write if its server-assigned timestamp is outside this range");
+            "time range in which an unconditional write may be applied");
 
     public static final RequestField<QuorumLevel> W = new RequestField<>(
             "w",

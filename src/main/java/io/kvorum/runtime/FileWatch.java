@@ -111,9 +111,9 @@ public final class FileWatch {
             if (before == 0) {
                 executor.execute(this::look);
             } else if (before == PATIENT_LOOKS) {
-                report("Reading "
+                report("Timed out reading "
                         + String.join(", ", files.stream().map(NamedFile::name).toList())
-                        + " is taking too long; check the file system");
+                        + ". Check the file system");
             }
         }
 

@@ -43,9 +43,8 @@ final class RocksLibrary {
         if (!hasNativeCode()) {
             return "This RocksDB jar has no native code for " + System.getProperty("os.name") + " on "
                     + System.getProperty("os.arch")
-                    + " with this system's C library. Replace rocksdbjni.jar (or the application's dependency) with "
-                    + ARTIFACT
-                    + " without a classifier, which covers Linux, macOS and Windows";
+                    + " or for this system's C library. Replace rocksdbjni.jar or the application's dependency with"
+                    + " the all-platform jar, " + ARTIFACT + " without a classifier";
         }
         return "RocksDB's native library cannot be loaded (" + failure + "). "
                 + (failure.toString().contains("libstdc++")

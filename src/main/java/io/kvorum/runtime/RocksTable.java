@@ -192,7 +192,7 @@ final class RocksTable implements Table {
         closing.readLock().lock();
         try {
             if (closed) {
-                throw new IOException("The RocksDB database is closed");
+                throw new IOException("Cannot read or write the RocksDB database because it is already closed");
             }
             return call.call();
         } catch (RocksDBException e) {

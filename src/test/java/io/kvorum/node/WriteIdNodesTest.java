@@ -96,7 +96,7 @@ class WriteIdNodesTest {
             DELETE | /kv/k?first=true                         | 400 | require "id"
             DELETE | /kv/k?id=5-c&done=5                      | 400 | must be earlier
             DELETE | /kv/k?id=5-c&window=4-9                  | 400 | must start at or after
-            DELETE | /kv/k?id=5-c&window=9-9                  | 400 | millisecond range
+            DELETE | /kv/k?id=5-c&window=9-9                  | 400 | two Unix times in milliseconds
             DELETE | /kv/late?id=5-c&window=5-9               | 503 | "window" closed
             POST   | /kv?id=1763846033123-all                 | 400 | each item
             """)

@@ -95,7 +95,7 @@ class WriteCoordinationTest {
         assertThat(failure.code()).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(failure.facts()).containsEntry("required", 2).containsEntry("acked", 0);
         assertThat(failure)
-                .hasMessageContaining("failed on node2, node3")
+                .hasMessageContaining("failed on node2 and node3")
                 .hasMessageContaining("node3 said unavailable");
         assertThat(node.time.timers()).isZero();
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");
@@ -218,7 +218,7 @@ class WriteCoordinationTest {
 
         node.time.advance(1);
 
-        assertThat(exception(write)).hasMessageContaining("No response yet from node2, node3");
+        assertThat(exception(write)).hasMessageContaining("No response yet from node2 and node3");
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(node.time.timers()).isZero();
     }

@@ -64,7 +64,7 @@ class FileWatchTest {
 
         try (LoggedLines log = LoggedLines.of(FileWatch.class.getName())) {
             Files.writeString(slow, "second");
-            lookUntil(() -> log.all().toString().contains("Reading slow is taking too long"));
+            lookUntil(() -> log.all().toString().contains("Timed out reading slow"));
             assertThat(watch.stale()).isPositive();
             Files.writeString(accounts, "second");
             lookUntil(() -> taken.get().contains("second"));

@@ -29,9 +29,9 @@ public final class ZoneWarnings {
             if (named.containsKey(id) && !named.get(id).equals(placed.get(id))) {
                 warnings.add(id + " has node.zone=" + named.get(id) + ", but "
                         + (placed.containsKey(id)
-                                ? "the current layout assigns it to " + placed.get(id) + ". Correct"
+                                ? "is in " + placed.get(id) + " in the current layout. Correct"
                                 : "has no zone in the current layout. Remove")
-                        + " the setting, or run " + COMMAND + " to apply the setting and move the keys.");
+                        + " node.zone, or run " + COMMAND + " to use the new zone and rebalance.");
             }
         }
         List<String> holdingQuorum = holdingQuorum(ring, placed);
@@ -52,9 +52,11 @@ public final class ZoneWarnings {
     private static String unused(Ring ring, Map<String, String> named) {
         List<String> nameless =
                 ring.nodes().stream().filter(id -> !named.containsKey(id)).toList();
-        return "Nodes have zones configured, but replica placement ignores them. "
-                + (nameless.isEmpty() ? "Run " : "Set node.zone on " + String.join(", ", nameless) + ", then run ")
-                + COMMAND + ".";
+        if (nameless.isEmpty()) {
+            return "Nodes have zones configured, but replica placement ignores them. Run " + COMMAND + ".";
+        }
+        return "Replica placement ignores zones, and some nodes have no zone: " + String.join(", ", nameless)
+                + ". Set node.zone on those nodes, then run " + COMMAND + ".";
     }
 
     /** A single copy cannot be spread. */

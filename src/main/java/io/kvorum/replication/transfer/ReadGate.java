@@ -166,7 +166,7 @@ public final class ReadGate {
         return new KvorumException(
                 FailureCode.NOT_READY,
                 "Node " + self
-                        + " has just started and cannot serve reads until it has checked its own data with another member."
+                        + " has just started and cannot serve reads until another member verifies its data."
                         + " Make sure that at least one other member is running");
     }
 }

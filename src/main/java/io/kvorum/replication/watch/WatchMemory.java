@@ -40,8 +40,9 @@ final class WatchMemory {
         return new KvorumException(
                 FailureCode.PREFIX_TOO_LARGE,
                 "Not enough memory to watch \"" + filter.prefix() + "\", which has at least " + keys
-                        + " keys. Watches on this node are limited to " + maxBytes
-                        + " bytes (limits.watchBytes, capped at 1/16 of the heap). Watch fewer keys, or increase the limit",
+                        + " keys. All watches on this node share " + maxBytes
+                        + " bytes, the lower of limits.watchBytes and 1/16 of the heap."
+                        + " Watch fewer keys, or raise that limit",
                 Map.of("limit", maxBytes));
     }
 }

@@ -205,8 +205,7 @@ public final class Watches implements Subsystem, TopologyListener {
         int required = context.cluster().layout().spec().monotonicR();
         KvorumException why = new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
-                "Too few members are available for the watch: each key needs " + required
-                        + " of its replicas, but this node cannot reach most members. Use another node",
+                "This node cannot serve the watch because it cannot reach a majority of the members. Use another node",
                 Map.of("required", required));
         allViews().forEach(view -> view.close(new WatchEvent.Stale(why)));
     }

@@ -95,8 +95,8 @@ public final class DiskStore implements Store {
         Summary summary = Summary.read(table, actor);
         if (summary.checkpoint() < firstSegment) {
             throw new DamagedTableException(
-                    "the table is older than the other data files. It needs the write-ahead log from segment "
-                            + summary.checkpoint() + " onwards, but the log begins with segment " + firstSegment,
+                    "it needs write-ahead log segment " + summary.checkpoint() + ", but the log begins at segment "
+                            + firstSegment,
                     null);
         }
         DiskStore store = new DiskStore(number, table, summary, readers);

@@ -196,7 +196,7 @@ final class Rows {
         try {
             Record record = RecordCodec.decodeAgain(line);
             if (!record.key().equals(key)) {
-                throw new DamagedTableException("a row contains the record for a different key", null);
+                throw new DamagedTableException("a record is stored under the wrong key", null);
             }
             return record;
         } catch (MalformedRecordException e) {

@@ -45,7 +45,7 @@ final class Lists {
         if (waiting.size() == MOST_WAITING) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Too many list requests: " + MOST_WAITING + " are already queued. Try again later");
+                    "A replica is busy with " + MOST_WAITING + " queued list requests. Try again later");
         }
         waiting.add(new Waiting(list, done));
         if (waiting.size() == 1) {

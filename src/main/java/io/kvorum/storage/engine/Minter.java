@@ -43,8 +43,8 @@ final class Minter {
         if (counterSeen > counter) {
             String before = actor;
             renew();
-            notices.accept("This node has no record of one of its own writes (" + before + ":" + counterSeen
-                    + ") that other nodes have seen. Its data directory may have been restored from a copy."
+            notices.accept("Other nodes have a write from this node (" + before + ":" + counterSeen
+                    + ") that this node has no record of. Its data directory may have been restored from a copy."
                     + " To avoid reusing write ids, the node now uses the id prefix " + actor
                     + ". No action is needed");
         }

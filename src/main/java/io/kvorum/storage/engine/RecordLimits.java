@@ -74,9 +74,9 @@ final class RecordLimits {
         if (needed > level) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "Node " + settings.nodeId() + " cannot store the record yet. The record needs format level "
-                            + needed + ", but the node keeps its files at level " + level
-                            + " until it has confirmed that all members are upgraded. Try again later");
+                    "Node " + settings.nodeId() + " cannot store this record until all members are known to be"
+                            + " upgraded. The record needs file format level " + needed
+                            + ", and the node is still at level " + level + ". Try again later");
         }
     }
 

@@ -306,9 +306,9 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". The space used by " + tombstones()
+                    e.getMessage() + ". " + tombstones()
                             + (tombstones() == 1 ? " deleted key" : " deleted keys")
-                            + " cannot be freed while a member is down. Start or remove "
+                            + " cannot be purged until you start or remove "
                             + String.join(", ", downMembers),
                     e.facts());
         }

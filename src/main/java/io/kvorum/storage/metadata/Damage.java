@@ -25,8 +25,7 @@ public record Damage(String file, long offset, String reason, String proof) {
     public StorageException refusal() {
         return new StorageException(
                 Kind.CORRUPT,
-                file + " is corrupt at byte " + offset + ": " + reason
-                        + ". An interrupted write cannot explain this, because " + proof + ". " + WAYS_OUT);
+                file + " is corrupt at byte " + offset + ": " + reason + ", although " + proof + ". " + WAYS_OUT);
     }
 
     /** What an operator is told of a damaged table, with the ways out. */

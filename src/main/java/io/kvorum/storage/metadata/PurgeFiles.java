@@ -102,7 +102,7 @@ public final class PurgeFiles {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
             notices.accept("This node's data files are out of date. They contain values that appear to have been"
                     + " deleted on the other replicas. These values are being moved to " + asideFile
-                    + ". Review that file, then delete it");
+                    + ". Write back any values that you still need, then delete the file");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -23,8 +23,8 @@ interface Reading {
                     Kind.IO,
                     "A disk error occurred while reading " + file + " (" + e.getMessage()
                             + "). If the other replicas are healthy, move the data directory aside and let the node"
-                            + " rebuild from them. Otherwise, copy the directory to a healthy disk with a tool that"
-                            + " skips unreadable sectors, such as ddrescue, and start once on the copy with --salvage",
+                            + " rebuild from them. Otherwise, copy the directory to a healthy disk with ddrescue"
+                            + " or a similar tool. Then start the node once with --salvage, using the copy",
                     e);
         }
     }

@@ -259,7 +259,7 @@ public final class Recovery {
             }
             goPastMissing(Identity.FILE + " is missing", "the directory contains data");
         } catch (MalformedRecordException e) {
-            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file is always replaced atomically");
+            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written completely");
             skips.goPast(damage);
             skips.place(damage.toString());
         }
@@ -365,9 +365,7 @@ public final class Recovery {
 
     private void missing(long from, long to) {
         String rest = to > from ? " through " + WalFormat.segmentName(to) + " are missing" : " is missing";
-        goPastMissing(
-                WalFormat.segmentName(from) + rest,
-                "the other files show that " + (to > from ? "they were" : "it was") + " written");
+        goPastMissing(WalFormat.segmentName(from) + rest, "recovery requires " + (to > from ? "them" : "it"));
         commitKnown = false;
     }
 
@@ -399,9 +397,9 @@ public final class Recovery {
         logBytes += read.position();
         highestSeen = Math.max(highestSeen, read.level());
         if (nextSegment < segments.size()) {
-            read.prove("this file was fsynced before the next log segment was created");
+            read.prove("the file was fully synced to disk");
         } else if (read.segment() == firstSegment && firstSegment > 1 && !read.headerRead()) {
-            read.prove("this file's header was fsynced before the snapshot was installed");
+            read.prove("the file's header was synced to disk");
         }
         checkFollows(read);
         Damage damage = read.damage();

@@ -241,8 +241,8 @@ final class StartingStore {
     }
 
     private StorageException tableIsFull() {
-        return noRoom("all " + usableBefore + " free bytes were used up after copying " + store.size() + " records ("
-                + store.bytes() + " bytes)");
+        return noRoom(
+                "the disk had " + usableBefore + " bytes free and filled up after " + store.size() + " records");
     }
 
     /** The last steps before the snapshot that commits a copy: makes sure that it has room, and that no crash costs a damaged table. */
@@ -270,8 +270,8 @@ final class StartingStore {
         } else if (usable < store.bytes()) {
             throw new StorageException(
                     StorageException.Kind.IO,
-                    "Not enough disk space to copy the records into a snapshot: they need " + store.bytes()
-                            + " bytes, and " + usable
+                    "Not enough disk space to convert the records for storage.engine=memory: they need "
+                            + store.bytes() + " bytes, and " + usable
                             + " are free. Free some space, or start the node with storage.engine=disk. No data is lost");
         }
     }
@@ -297,7 +297,8 @@ final class StartingStore {
     private StorageException noRoom(String figures) {
         return new StorageException(
                 StorageException.Kind.IO,
-                "Not enough disk space to copy the records into a new table: " + figures + ". Free some space"
+                "Not enough disk space to copy the records into a new RocksDB database: " + figures
+                        + ". Free some space"
                         + (named == 0 ? ", or start the node with storage.engine=memory" : "") + ". No data is lost");
     }
 

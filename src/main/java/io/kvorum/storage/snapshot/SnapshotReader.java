@@ -122,8 +122,10 @@ public final class SnapshotReader implements AutoCloseable {
         SealedJson json = SealedJson.parse(line);
         long expected = json.number("records");
         if (!json.text("crc").equals(WalFormat.crc(crc)) || expected != records) {
-            wrongEnd("the checksum or record count in the last line does not match the contents (expected " + expected
-                    + " records, read " + records + ")");
+            wrongEnd(
+                    expected == records
+                            ? "the checksum does not match"
+                            : "expected " + expected + " records, read " + records);
         }
         ended = true;
     }
@@ -135,7 +137,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private void damaged(long offset, String reason) {
         if (damage == null) {
-            damage = new Damage(name, offset, reason, "a snapshot is installed only after it has been verified");
+            damage = new Damage(name, offset, reason, "the file was intact when written");
         }
     }
 

@@ -30,7 +30,7 @@ class ZoneWarningsTest {
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", false).ring(), Map.of("a1", "a", "b1", "b")))
                 .singleElement()
                 .asString()
-                .contains("Set node.zone on c1, then");
+                .contains("no zone: c1. Set node.zone on those nodes, then");
     }
 
     @Test
@@ -54,6 +54,6 @@ class ZoneWarningsTest {
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", true).ring(), Map.of("a1", "a", "b1", "typo")))
                 .singleElement()
                 .asString()
-                .startsWith("b1 has node.zone=typo, but the current layout assigns it to b.");
+                .startsWith("b1 has node.zone=typo, but is in b in the current layout.");
     }
 }

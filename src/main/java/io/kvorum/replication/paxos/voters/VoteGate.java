@@ -122,10 +122,10 @@ public final class VoteGate {
     public KvorumException refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {
-            return watch.refuse("has a different list of Paxos voters than the coordinator");
+            return watch.refuse("has a different voter list than the coordinator");
         }
         if (!now.hasVote(key)) {
-            return watch.refuse("cannot vote in Paxos rounds for this key");
+            return watch.refuse("cannot vote on this key");
         }
         return readGate.refusal(key);
     }
