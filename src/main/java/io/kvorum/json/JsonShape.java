@@ -169,8 +169,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         }
         values.values().removeIf(Objects::isNull);
         if (json.nextToken() != null) {
-            throw invalid(what + " has trailing data after the JSON object" + JsonSource.where(json) + "; expected "
-                    + example);
+            throw invalid(what + " has trailing data after the JSON object" + JsonSource.where(json));
         }
         return new JsonFields(values);
     }
@@ -243,7 +242,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         // Objects that never were JSON may have a member without a name.
         Kind kind = name == null ? null : members.get(name);
         if (kind == null) {
-            throw invalid(what + " has an unknown field \"" + name + "\"; valid fields are "
+            throw invalid(what + " has an unknown field \"" + name + "\". Valid fields: "
                     + String.join(", ", new TreeSet<>(members.keySet())));
         }
         return kind;

@@ -126,7 +126,7 @@ final class CoordinatorVerticle extends VerticleBase {
 
     private Future<Void> begin(StartingState starting) {
         if (stopping) {
-            return Future.failedFuture(new IllegalStateException("The node was stopped during startup"));
+            return Future.failedFuture(new IllegalStateException("A shutdown is in progress"));
         }
         starting.notices().forEach(LOG::warn);
         CoordinatorService.Listeners listeners =

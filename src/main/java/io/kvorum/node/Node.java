@@ -367,7 +367,8 @@ public final class Node {
     private Void openDisk(Path directory) {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
-                    "This node is starting with no data, but found unused data for node {} in {}. Check whether node.id was changed",
+                    "This node is starting empty, but data for a different node id, {}, exists in {}."
+                            + " Check whether node.id was changed",
                     unused.getFileName(),
                     unused);
         }
@@ -403,7 +404,7 @@ public final class Node {
 
     private Future<Void> deploy(VerticleBase verticle, int loop, Consumer<String> remember) {
         if (state.status() == HealthSource.Status.STOPPING) {
-            return Future.failedFuture(new IllegalStateException("The node was stopped during startup"));
+            return Future.failedFuture(new IllegalStateException("A shutdown is in progress"));
         }
         return loops.deploy(verticle, loop).map(id -> {
             remember.accept(id);

@@ -182,7 +182,7 @@ final class PeerHttp {
         KvorumException problem = problem(reply);
         return problem.code() == FailureCode.TLS_REQUIRED
                 ? "requires TLS (tls.mode=required), but this node connected without TLS. Enable TLS on this node"
-                : "denied access to this node. " + problem.getMessage();
+                : "rejected this node's request. " + problem.getMessage();
     }
 
     static KvorumException problem(Wire.Reply response) {
@@ -238,7 +238,9 @@ final class PeerHttp {
                 || failure instanceof ConnectTimeoutException
                 || failure instanceof NoRouteToHostException
                 || failure instanceof UnknownHostException) {
-            return new KvorumException(FailureCode.UNAVAILABLE, where + UNREACHABLE + failure.getMessage());
+            // Netty's wrapper only repeats the address.
+            Throwable reason = failure.getCause() instanceof ConnectException ? failure.getCause() : failure;
+            return new KvorumException(FailureCode.UNAVAILABLE, where + UNREACHABLE + reason.getMessage());
         }
         if (failure instanceof ConnectionPoolTooBusyException) {
             return new KvorumException(FailureCode.OVERLOADED, where + " is busy: all connections to it are in use");

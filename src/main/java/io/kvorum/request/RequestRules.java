@@ -127,7 +127,7 @@ public final class RequestRules {
             throw invalid(
                     isPlain
                             ? "\"value\" has an unpaired surrogate, which UTF-8 cannot encode; send binary data as \"valueBase64\""
-                            : "\"valueBase64\" is not valid base64 (RFC 4648, section 4): " + e.getMessage());
+                            : "\"valueBase64\" is not valid base64 (RFC 4648, section 4). " + e.getMessage());
         }
     }
 

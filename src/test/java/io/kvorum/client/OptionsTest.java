@@ -86,7 +86,7 @@ class OptionsTest {
                 "{\"endpoints\":[7]} | \"endpoints\" must be a list",
                 "{\"endpoints\":[]} | at least one endpoint",
                 "{\"endpoints\":[\"ftp://h\"]} | An endpoint must look like",
-                "{\"endpoints\":[\"h:1\"],\"timeout\":5} | unknown field \"timeout\"; valid fields are backoffMs, batching,"
+                "{\"endpoints\":[\"h:1\"],\"timeout\":5} | unknown field \"timeout\". Valid fields: backoffMs, batching,"
                         + " connectTimeoutMs,",
                 "{\"endpoints\":[\"h:1\"],\"timeoutMs\":\"5s\"} | \"timeoutMs\" must be a whole number",
                 "{\"endpoints\":[\"h:1\"],\"timeoutMs\":0} | at least 1 ms",

@@ -52,7 +52,7 @@ class JsonShapeTest {
                 "{\"w\":1.5} | must be a number of replicas, \"one\", \"quorum\" or \"all\"",
                 "{\"w\":true} | must be a number of replicas",
                 "{\"text\":7} | The thing is invalid. The field \"text\" must be a string, got a number (line 1, column 9)",
-                "{\"txet\":7} | valid fields are flag, number, text, w",
+                "{\"txet\":7} | Valid fields: flag, number, text, w",
                 "{\"text\":\"a\" \"flag\":true} | is not valid JSON (line 1, column 13)",
                 "{\"text\":\"a | is not valid JSON",
                 "{\"text\":nul} | is not valid JSON",

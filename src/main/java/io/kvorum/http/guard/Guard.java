@@ -140,8 +140,9 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "The sender presented no node certificate. Issue one from the cluster's CA with the node id as its common name."
-                        + " It must allow serverAuth and clientAuth. Alternatively, give all nodes the same access.clusterSecretFile"
+                ? "The sender presented no node certificate. Give all nodes the same access.clusterSecretFile,"
+                        + " or use certificates from the cluster's CA. Each certificate must allow serverAuth"
+                        + " and clientAuth, and have the node id as its common name"
                 : "The sender presented no node credentials that this node accepts. Configure both nodes with the same"
                         + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
     }
@@ -151,8 +152,8 @@ public final class Guard {
         if (certified == null) {
             return "No credentials were provided; " + token
                     + (state != null && state.mayHaveEd25519Certificate()
-                            ? ". If you sent an Ed25519 client certificate, this node cannot accept it."
-                                    + " Use a P-256, P-384 or RSA key instead"
+                            ? ". Client certificates must use P-256, P-384 or RSA keys;"
+                                    + " this node ignores Ed25519 certificates"
                             : "");
         }
         return certified.commonName() == null

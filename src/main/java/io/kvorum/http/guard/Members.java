@@ -44,13 +44,17 @@ final class Members {
         }
         if (known.lastKnown(id).isPresent()) {
             if (need == Need.ADMIN_OR_NEWCOMER || !handovers.goesOn(id)) {
-                throw node.lacks(
-                        need.right(),
-                        " because it was removed from the cluster. Stop that node, or add it again with \"kvorum cluster join "
-                                + id + " HOST:PORT\"");
+                throw new KvorumException(
+                        FailureCode.FORBIDDEN,
+                        "Node " + id + " was removed from the cluster. Stop it, or add it back with"
+                                + " \"kvorum cluster join " + id + " HOST:PORT\"",
+                        Map.of("right", need.right()));
             }
         } else if (!takesStranger(known, need, request)) {
-            throw node.lacks(need.right(), " because it is not in " + self + "'s member list");
+            throw new KvorumException(
+                    FailureCode.FORBIDDEN,
+                    "Node " + id + " is not in " + self + "'s member list",
+                    Map.of("right", need.right()));
         }
     }
 

@@ -59,9 +59,9 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "the issuer, key usage or common name is wrong. Use a certificate from a CA in tls.authoritiesFile that allows"
-                            + " serverAuth and clientAuth. Give it exactly one common name, either the node id or tls.nodeCommonName."
-                            + " Alternatively, give all nodes the same access.clusterSecretFile");
+                    "It must be issued by a CA in tls.authoritiesFile and allow serverAuth and clientAuth."
+                            + " Its only common name must be the node id or tls.nodeCommonName."
+                            + " Replace the certificate, or give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
@@ -73,20 +73,20 @@ final class NodeProof {
                     ? takenAlthoughAccount(id, known)
                     : because(
                             certified,
-                            "its name belongs to a current or former client account."
-                                    + " If this is a new node, choose a different node id");
+                            "Its common name belongs to a current or former client account."
+                                    + " A new node must use a different id");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
-            return because(certified, "its subject alternative names include no host name or IP address");
+            return because(certified, "It needs a host name or IP address as a subject alternative name");
         }
         return control.asksNewcomersForSecret() && (known == null || !known.knows(id))
-                ? Optional.of(
-                        "A certificate alone is not enough to join this cluster. Set access.clusterSecretFile on the new node")
+                ? Optional.of("Joining requires the cluster secret as well as a certificate."
+                        + " Set access.clusterSecretFile on the joining node")
                 : Optional.empty();
     }
 
     private static Optional<String> because(Certified certified, String why) {
-        return Optional.of("The certificate " + certified.subject() + " cannot identify a node: " + why);
+        return Optional.of(certified.subject() + " is not a valid node certificate. " + why);
     }
 
     private static boolean isListed(String id, TlsState connection, Topology known) {
@@ -99,8 +99,8 @@ final class NodeProof {
     private Optional<String> takenAlthoughAccount(String id, Topology known) {
         if (known.isMember(id) && warnedOf.add(id)) {
             LOG.warn(
-                    "Member {} has the same name as a client account's certificate. If this member is not one of your nodes, remove it"
-                            + " with \"kvorum cluster leave {}\"",
+                    "Member {} may be a client posing as a node: a client certificate has the same name."
+                            + " If it is not one of your nodes, run \"kvorum cluster leave {}\"",
                     id,
                     id);
         }

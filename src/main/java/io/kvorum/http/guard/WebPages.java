@@ -18,8 +18,7 @@ public final class WebPages {
 
     /** By default nginx sends the name of its {@code upstream} block, which the user has never typed. */
     private static final String BEHIND_A_PROXY =
-            ". If a proxy changed the host name, configure it to forward the original Host header (in nginx, use"
-                    + " proxy_set_header Host $host)";
+            ". Proxies must forward the original Host header (in nginx, use proxy_set_header Host $host)";
 
     /** The node's own names, with those of {@code http.hosts}. */
     private final Set<String> hosts;
@@ -68,7 +67,7 @@ public final class WebPages {
                     "The console is not served at the host name "
                             + request.authority().host()
                             + " while anonymous access is allowed. Use an IP address or localhost, enable accounts, or"
-                            + " add the name to http.hosts. Note that http.hosts also applies to the API"
+                            + " add the name to http.hosts. Setting http.hosts also restricts the API's host names"
                             + BEHIND_A_PROXY);
         }
     }

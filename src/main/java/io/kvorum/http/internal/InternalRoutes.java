@@ -167,8 +167,8 @@ public final class InternalRoutes {
         if (!batch && records.size() != 1) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "An application/json body must contain exactly one record on one line, got " + records.size()
-                            + ". Use application/x-ndjson to send multiple records");
+                    "An application/json body must be a single-line record, got " + records.size()
+                            + " records. Use application/x-ndjson to send multiple records");
         }
         return records;
     }

@@ -221,7 +221,7 @@ public final class PeerGate {
     }
 
     private static KvorumException notReady() {
-        return new KvorumException(FailureCode.NOT_READY, "The contacted node has no member list yet");
+        return new KvorumException(FailureCode.NOT_READY, "The node is still starting or joining a cluster");
     }
 
     /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */
@@ -334,7 +334,7 @@ public final class PeerGate {
                 + ". quorum.n and cluster.vnodes must be the same on all nodes. "
                 + (alone
                         ? "The cluster has only one member so far, so you can restart " + node + " with \""
-                                + flags(theirs) + "\". Use these flags from then on"
+                                + flags(theirs) + "\". Keep these flags on every start. Then restart " + caller
                         : isNew
                                 ? "Restart the new node with \"" + flags(placement) + "\""
                                 : "Reconfigure and restart the node that differs from the rest of the cluster");

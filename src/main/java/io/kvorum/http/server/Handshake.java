@@ -153,7 +153,7 @@ final class Handshake extends ChannelDuplexHandler {
         }
         if (HandshakeFailures.isUnencryptedAlert(failure)) {
             return "the client aborted the handshake, probably because it does not trust this node's certificate "
-                    + credentials.get().describeOwn() + ". TLS error: " + reason;
+                    + credentials.get().describeOwn() + ". The client's alert could not be decrypted: " + reason;
         }
         return HandshakeFailures.isCertificateAlert(failure)
                 ? "the client rejected this node's certificate "

@@ -64,7 +64,7 @@ final class SilenceWatch {
         looking = false;
         for (Watched watched : List.copyOf(open)) {
             if (watched.isSilent()) {
-                LOG.debug("Closing a connection: idle or too slow for {} ms (http.idleTimeoutMs)", silenceMillis);
+                LOG.debug("Closing an idle or slow connection after {} ms (http.idleTimeoutMs)", silenceMillis);
                 watched.close();
             }
         }

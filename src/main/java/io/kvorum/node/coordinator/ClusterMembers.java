@@ -253,7 +253,10 @@ final class ClusterMembers implements Members.Ports {
         dependents.levelRisen().run();
         for (Level known : Level.values()) {
             if (known.number() == level) {
-                LEVELS.info("Upgraded to protocol level {}, which all members now support. {}", level, known.added());
+                LEVELS.info(
+                        "Upgraded to protocol level {}, which all members support. New in this level: {}",
+                        level,
+                        known.added());
             }
         }
     }

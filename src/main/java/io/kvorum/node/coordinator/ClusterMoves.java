@@ -74,8 +74,8 @@ final class ClusterMoves implements MovePorts, TopologyListener {
             if (!Objects.equals(last, before)) {
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        "It is too late to cancel: the cluster has already switched to " + described(last)
-                                + ". To go back, request the old layout with \"kvorum cluster set\"");
+                        "It is too late to cancel: the cluster has already switched. It now uses "
+                                + described(last) + ". To go back, request the old layout with \"kvorum cluster set\"");
             }
             return after;
         });

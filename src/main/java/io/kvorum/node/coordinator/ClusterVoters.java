@@ -119,8 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info("This node is no longer a Paxos voter and is removing its Paxos-managed keys."
-                + " The current voters have copies");
+        LOG.info("This node is no longer a Paxos voter and is removing its copies of keys used in"
+                + " conditional writes. The current voters still have these keys");
         return storage.discardReservedKeys();
     }
 

@@ -145,8 +145,7 @@ public final class OwnStorage implements RepairStorage {
     private static Future<Void> ofAppended(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof KvorumException known && known.code() == FailureCode.NOT_READY
-                        ? new KvorumException(
-                                FailureCode.OUTCOME_UNKNOWN, "The node stopped while the write was in progress")
+                        ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, "A replica stopped during the write")
                         : failure);
     }
 

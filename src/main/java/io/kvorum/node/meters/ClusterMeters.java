@@ -43,7 +43,7 @@ public final class ClusterMeters {
                 .description("Protocol and disk format level that this node uses")
                 .register(registry);
         Gauge.builder("kvorum.peer.waiting", waitingForPeers)
-                .description("Items waiting to be sent to peers")
+                .description("Replica requests queued for peers")
                 .register(registry);
         PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);
         members.changed(membership.topology(), membership.ring(), membership.ring());

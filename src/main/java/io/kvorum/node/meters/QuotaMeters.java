@@ -19,7 +19,7 @@ public final class QuotaMeters {
                 .description("Bytes used on this node by keys under the quota's prefix")
                 .register(registry);
         limit = MultiGauge.builder("kvorum.quota.limit.bytes")
-                .description("Maximum bytes allowed under the prefix on this node")
+                .description("This node's quota for a key prefix, in bytes")
                 .register(registry);
     }
 

@@ -137,7 +137,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void comparing(Set<String> nodes) {
-        LOG.info("Starting anti-entropy with {}, which may have missed writes", String.join(", ", nodes));
+        LOG.info("Starting anti-entropy to repair any missed writes on {}", String.join(", ", nodes));
     }
 
     @Override
@@ -146,7 +146,7 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Anti-entropy was interrupted after {} records and will restart", records);
         } else {
             LOG.info(
-                    "Finished anti-entropy with {}: {} records compared individually, {} repaired",
+                    "Finished anti-entropy with {}. Records compared individually: {}, repaired: {}",
                     String.join(", ", nodes),
                     records,
                     repaired);
@@ -194,7 +194,7 @@ public final class ReplicationMeters implements ReplicationListener {
                             + " deleted while it was offline");
         } else {
             LOG.warn(
-                    "This node needs a response from {} to find out which keys were deleted while it was offline."
+                    "Waiting for {} to report which keys were deleted while this node was offline."
                             + " Make sure that every member is running and has free space",
                     String.join(", ", awaited));
         }

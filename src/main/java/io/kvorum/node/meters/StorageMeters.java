@@ -149,9 +149,8 @@ public final class StorageMeters implements StorageListener {
     public void fatal(Throwable cause) {
         if (cause instanceof FsyncFailedException failed && failed.isForWantOfRoom()) {
             LOG.error(
-                    "This node is stopping because the disk ran out of space while flushing writes. Free some space, then restart the"
-                            + " node. Cause: {}",
-                    cause.getMessage(),
+                    "This node is stopping because the disk ran out of space while flushing writes."
+                            + " Free some space, then restart the node",
                     cause);
         } else if (cause instanceof DamagedTableException) {
             LOG.error("This node is stopping. {}", cause.getMessage(), cause);

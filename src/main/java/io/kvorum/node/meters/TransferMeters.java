@@ -37,8 +37,8 @@ public final class TransferMeters implements TransferListener {
         losses.increment();
         LOG.warn(
                 "This node has lost data: its disk was replaced, rolled back or corrupted."
-                        + " The node will copy its keys from the other replicas automatically."
-                        + " It will not serve reads for them until the copy is complete. For diagnosis, this node's last known restart id was {}",
+                        + " It will copy its keys from the other replicas automatically."
+                        + " It will not serve reads of those keys until the copy is complete. Diagnostic id: {}",
                 remembered);
     }
 
@@ -56,7 +56,7 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void sourceFailed(String node, Throwable failure, long retryMillis) {
-        LOG.info("Transfer from {} failed, retrying in {} ms: {}", node, retryMillis, failure.getMessage());
+        LOG.info("Transfer from {} failed and will be retried in {} ms. {}", node, retryMillis, failure.getMessage());
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "Could not mark the key range transfer as complete, so it will be repeated at the next start. Cause: {}",
+                "The key range transfer will run again at the next start because its completion could not be saved. {}",
                 failure.getMessage());
     }
 }

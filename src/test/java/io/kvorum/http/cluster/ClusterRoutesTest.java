@@ -178,7 +178,7 @@ class ClusterRoutesTest {
                 "/cluster/join | {\"id\":\"n\",\"address\":\"[::]:80\"} | :: is a wildcard address",
                 "/cluster/join | {\"id\":\"n\"} | An address must be host:port",
                 "/cluster/join | {\"address\":\"a:1\"} | A node id must be",
-                "/cluster/join | {\"id\":\"n\",\"adress\":\"a:1\"} | valid fields are address, id",
+                "/cluster/join | {\"id\":\"n\",\"adress\":\"a:1\"} | Valid fields: address, id",
                 "/cluster/join | {\"id\":7} | \"id\" must be a string, got a number",
                 "/cluster/join | nonsense | is not valid JSON",
                 "/cluster/join | `` | is empty",

@@ -404,7 +404,7 @@ class KeyRoutesTest {
                 "{'value':\"a\"} | is not valid JSON",
                 "{\"value\":NaN} | is not valid JSON",
                 "{\"value\":\"a\",\"value\":\"b\"} | has a duplicate field \"value\"",
-                "{\"valeu\":\"a\"} | unknown field \"valeu\"; valid fields are contentType, context, expires, ttl, value, valueBase64",
+                "{\"valeu\":\"a\"} | unknown field \"valeu\". Valid fields: contentType, context, expires, ttl, value, valueBase64",
                 "{\"value\":{\"a\":01}} | is not valid JSON (line 1",
                 "{\"value\":[1,]} | is not valid JSON",
                 "{\"value\":[\"\\ud800\"]} | unpaired surrogate \\ud800",
