@@ -194,7 +194,7 @@ final class Peer {
                 LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, reason(why));
             }
         } else if (!reported) {
-            LOG.warn("Node {} at {} is down, retrying with backoff: {}", node, address, reason(why));
+            LOG.warn("Node {} at {} is unavailable, retrying with backoff: {}", node, address, reason(why));
             reported = true;
         }
         health.failed(now);

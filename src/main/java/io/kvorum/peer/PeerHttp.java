@@ -205,7 +205,7 @@ final class PeerHttp {
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "Node " + reply.header(InternalHeaders.NODE) + " sent an unreadable response: " + e.getMessage());
+                    "Node " + reply.header(InternalHeaders.NODE) + " sent an invalid response: " + e.getMessage());
         }
     }
 

@@ -279,8 +279,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         }
         return learnFrom(address)
                 .recover(failure -> Future.failedFuture(PeerHttp.explained(
-                        "Node " + settings.self() + " needs the member list from " + address + ", but that address",
-                        failure)))
+                        "Node " + settings.self() + " cannot fetch the member list because " + address, failure)))
                 .mapEmpty();
     }
 

@@ -131,8 +131,7 @@ public final class Scout {
                     node,
                     life,
                     null,
-                    node + " at " + address
-                            + " has not joined a cluster yet, and does not list this node in its cluster.peers");
+                    node + " at " + address + " has not joined a cluster yet, and its cluster.peers omits this node");
         }
         int speaks = SpokenLevels.parse(reply.header(InternalHeaders.LEVEL)).speaks();
         return NEWCOMER.equals(reply.header(InternalHeaders.EPOCH))

@@ -69,7 +69,7 @@ public final class SigningWire implements Wire {
         }
         String said = error.isEmpty() ? "" : " The discarded reply said: " + error.replaceAll("[^ -~]", "?");
         return Future.failedFuture(new IOException(
-                "a reply was discarded because it is not signed with this node's cluster secret. The secret in"
+                "its reply was not signed with this node's cluster secret. The secret in"
                         + " access.clusterSecretFile must be the same on both nodes."
                         + said));
     }

@@ -72,9 +72,11 @@ final class TlsFailures {
                 (found == null
                                 ? "its certificate " + subject
                                         + " is not a node certificate. Give the peer a certificate from a CA in tls.authoritiesFile."
-                                        + " It must have the node id as its only common name, and allow both serverAuth and clientAuth"
+                                        + " The certificate must allow serverAuth and clientAuth,"
+                                        + " and have the node id as its only common name"
                                 : "its certificate belongs to " + found + ", not " + meant
-                                        + ". Check the address, and check that the common name matches the node id or tls.nodeCommonName")
+                                        + ". Check the address. The common name must"
+                                        + " match the node id or tls.nodeCommonName")
                         + ". Alternatively, give all nodes the same access.clusterSecretFile",
                 null);
     }

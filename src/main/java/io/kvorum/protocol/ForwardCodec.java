@@ -179,12 +179,12 @@ public final class ForwardCodec {
             end++;
         }
         if (end == body.length) {
-            throw MalformedRecordException.content("The response to a forwarded write is missing its second line");
+            throw MalformedRecordException.content("the second line is missing");
         }
         int length = body[body.length - 1] == '\n' ? body.length - 1 : body.length;
         Record record = RecordCodec.decode(Arrays.copyOfRange(body, end + 1, Math.max(end + 1, length)));
         if (!record.key().equals(key)) {
-            throw MalformedRecordException.content("The response to a forwarded request is for the wrong key");
+            throw MalformedRecordException.content("the record is for the wrong key");
         }
         return readHead(record, body, end);
     }
@@ -228,8 +228,7 @@ public final class ForwardCodec {
             StrictJson.expect(json.nextToken(), null);
             return new WriteAnswer(record.key(), record.versioned(), timestamp, evidence);
         } catch (IOException | IllegalArgumentException | KvorumException e) {
-            throw MalformedRecordException.content(
-                    "The response to a forwarded write has an invalid first line: " + StrictJson.reason(e));
+            throw MalformedRecordException.content(StrictJson.reason(e) + " (line 1)");
         }
     }
 

@@ -174,7 +174,7 @@ public final class KeysCodec {
             require(keys != null);
             return new HeldKeys(new KeyPage(keys, upTo), among, ranges);
         } catch (IOException | KvorumException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("The list of keys is malformed: " + e.getMessage());
+            throw MalformedRecordException.content(e.getMessage());
         }
     }
 
@@ -238,7 +238,7 @@ public final class KeysCodec {
 
     private static void require(boolean isAsExpected) throws MalformedRecordException {
         if (!isAsExpected) {
-            throw MalformedRecordException.content("The list of keys has an unexpected format");
+            throw MalformedRecordException.content("expected a list of keys");
         }
     }
 }

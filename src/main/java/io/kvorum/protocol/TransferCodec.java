@@ -53,7 +53,7 @@ public final class TransferCodec {
                     Kind.TEXT));
 
     private static final JsonShape LAST_LINE = new JsonShape(
-            "The last line of the transfer page",
+            "the last line",
             "{\"next\": \"7-2\"} or {\"end\": true, \"records\": 1234, \"state\": \"whole\"}",
             Map.of("next", Kind.TEXT, "end", Kind.FLAG, "records", Kind.NUMBER, "state", Kind.TEXT));
 
@@ -172,7 +172,7 @@ public final class TransferCodec {
             }
         }
         if (last < 0 || from != body.length) {
-            throw MalformedRecordException.content("The transfer page is truncated");
+            throw MalformedRecordException.content("the body is truncated");
         }
         return lastLine(records, Arrays.copyOfRange(body, last, from - 1));
     }
@@ -195,8 +195,7 @@ public final class TransferCodec {
         if (next == null && end && total != null && total >= 0 && state != null) {
             return new TransferPage(records, null, total, state);
         }
-        throw MalformedRecordException.content(
-                "The last line of the transfer page has no valid \"next\" or \"end\" field");
+        throw MalformedRecordException.content("the last line has no valid \"next\" or \"end\" field");
     }
 
     /** The cursor goes back as it came; an escape can spell what UTF-8 cannot carry. */
@@ -204,7 +203,7 @@ public final class TransferCodec {
         try {
             return Utf8.requireEncodable(cursor);
         } catch (IllegalArgumentException e) {
-            throw MalformedRecordException.content("The transfer cursor is not valid Unicode");
+            throw MalformedRecordException.content("the cursor is not valid Unicode");
         }
     }
 }

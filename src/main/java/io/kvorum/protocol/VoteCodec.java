@@ -139,7 +139,7 @@ public final class VoteCodec {
                 written.siblings().size() == 1
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
-                "a proposed record must contain a single Paxos write with the promised timestamp");
+                "a proposal must contain exactly one write, and its timestamp must equal the promised timestamp");
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null
@@ -196,8 +196,8 @@ public final class VoteCodec {
                     Long.parseLong(head.text("clock")),
                     head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
-            return Vote.failed(new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed Paxos vote: " + e.getMessage()));
+            return Vote.failed(
+                    new KvorumException(FailureCode.OUTCOME_UNKNOWN, "Malformed vote (" + e.getMessage() + ")"));
         }
     }
 

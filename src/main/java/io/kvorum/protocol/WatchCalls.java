@@ -111,16 +111,16 @@ public final class WatchCalls {
                     body == null ? new byte[0] : body.getBytes(),
                     Json.MAPPER.getTypeFactory().constructParametricType(TypedReply.class, type));
             if (reply == null || reply.answer() == null) {
-                throw MalformedRecordException.content("The watch response is empty");
+                throw MalformedRecordException.content("the answer is missing");
             }
             if (reply.held() != null) {
                 KeyRanges.parse(reply.held());
             }
             return new Reply(reply.journal(), reply.held(), reply.answer());
         } catch (IllegalArgumentException e) {
-            throw MalformedRecordException.content("The watch response is invalid: " + e.getMessage());
+            throw MalformedRecordException.content(e.getMessage());
         } catch (IOException e) {
-            throw MalformedRecordException.content("The watch response is malformed: " + reason(e));
+            throw MalformedRecordException.content(reason(e));
         }
     }
 

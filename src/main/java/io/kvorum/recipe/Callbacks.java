@@ -80,7 +80,7 @@ final class Callbacks {
             try {
                 returned.handle(outcome);
             } catch (RejectedExecutionException closed) {
-                LOG.debug("An election listener returned after its client was closed", closed);
+                LOG.debug("The client was closed while an election listener was still running", closed);
             }
         });
         return returned.future();

@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Quorum;
@@ -92,9 +93,9 @@ final class BlockingRepair {
         } else if (verdict == Verdict.IMPOSSIBLE) {
             held.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Could not write the latest value to " + String.join(", ", holders.failedNodes())
-                            + (holders.ackedBy().isEmpty() ? "" : "; it is stored only on ")
-                            + String.join(", ", holders.ackedBy())));
+                    "Writing the latest value failed on " + NodeNames.listed(holders.failedNodes())
+                            + (holders.ackedBy().isEmpty() ? "" : ". The value is stored only on ")
+                            + NodeNames.listed(holders.ackedBy())));
         }
     }
 }

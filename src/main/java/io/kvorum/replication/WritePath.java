@@ -191,7 +191,8 @@ final class WritePath {
         }
         return request.changesEnd()
                 ? "Changing the expiry requires reading the current value, but the read failed. "
-                : "A delete without a context must first read the current value, but the read failed. ";
+                : "A delete must first read the current value unless it has the \"context\" from a GET."
+                        + " The read failed. ";
     }
 
     /** @throws KvorumException when there is no value, or more than the one that an end can belong to */
@@ -204,8 +205,8 @@ final class WritePath {
             throw new KvorumException(
                     FailureCode.TOO_MANY_SIBLINGS,
                     "The key has " + seen.versioned().values().size()
-                            + " siblings, each with its own expiry. Resolve them first by writing the value you want to keep,"
-                            + " with the context from a GET");
+                            + " conflicting values (siblings), each with its own expiry. First write the value"
+                            + " you want to keep, with the \"context\" from a GET");
         }
         return change.repeating(only, seen.versioned());
     }

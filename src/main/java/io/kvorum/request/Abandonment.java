@@ -26,6 +26,6 @@ public interface Abandonment {
 
     /** Also counts the write as abandoned after its deadline. */
     default Abandonment orAfter(long deadlineNanos, Clock clock) {
-        return () -> clock.nanoTime() - deadlineNanos > 0 ? "The deadline has passed" : reason();
+        return () -> clock.nanoTime() - deadlineNanos > 0 ? "The request timed out" : reason();
     }
 }

@@ -30,7 +30,7 @@ public final class StrictJson {
     /** Reads an object that a checksum closes; {@code what} names it in the refusal. */
     public static <T> T readSealed(byte[] line, String what, Members<T> members) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The checksum does not match");
+            throw MalformedRecordException.checksum("the checksum does not match");
         }
         try (JsonParser json = JSON.createParser(line)) {
             expect(json.nextToken(), JsonToken.START_OBJECT);

@@ -50,7 +50,7 @@ class PeerLogTest extends NodesTest {
     void a_peer_that_goes_and_comes_back_leaves_one_line_each() {
         String node2 = "Node node2 at " + nodes.address("node2");
         nodes.stop("node2");
-        await().atMost(PATIENCE).until(() -> !about(node2 + " is down").isEmpty());
+        await().atMost(PATIENCE).until(() -> !about(node2 + " is unavailable").isEmpty());
         nodes.start("node2");
         await().atMost(PATIENCE)
                 .until(() -> !about(node2 + " is reachable again").isEmpty());
@@ -58,7 +58,7 @@ class PeerLogTest extends NodesTest {
         assertThat(about(node2))
                 .hasSize(2)
                 .satisfiesExactly(
-                        line -> assertThat(line).startsWith("WARN " + node2 + " is down"),
+                        line -> assertThat(line).startsWith("WARN " + node2 + " is unavailable"),
                         line -> assertThat(line).startsWith("INFO " + node2 + " is reachable again"));
     }
 

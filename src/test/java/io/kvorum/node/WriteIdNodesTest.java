@@ -91,7 +91,7 @@ class WriteIdNodesTest {
             DELETE | /kv/k?id=17638460333N-macos              | 400 | Unix time in milliseconds
             DELETE | /kv/k?id=1763846033123-                  | 400 | random characters
             DELETE | /kv/k?id=9763846033123-fast              | 400 | ahead of the cluster
-            DELETE | /kv/k?id=1463846033123-slow              | 504 | results are kept for only
+            DELETE | /kv/k?id=1463846033123-slow              | 504 | The write id has expired
             DELETE | /kv/k?id=1463846033123-slow&first=true   | 503 | with a new id
             DELETE | /kv/k?first=true                         | 400 | require "id"
             DELETE | /kv/k?id=5-c&done=5                      | 400 | must be earlier

@@ -229,7 +229,11 @@ class PeerLinkTest {
             clock.advanceMillis(60_000);
             pingFails();
             pingFails();
-            assertThat(lines.all()).hasSize(2).last().asString().startsWith("WARN Node node2 at localhost:2 is down");
+            assertThat(lines.all())
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .startsWith("WARN Node node2 at localhost:2 is unavailable");
         }
     }
 
@@ -245,7 +249,7 @@ class PeerLinkTest {
                     .satisfiesExactly(
                             first -> assertThat(first).startsWith("INFO "),
                             second -> assertThat(second).isEqualTo("INFO Node node2 at localhost:2 is reachable"),
-                            third -> assertThat(third).startsWith("WARN Node node2 at localhost:2 is down"));
+                            third -> assertThat(third).startsWith("WARN Node node2 at localhost:2 is unavailable"));
         }
     }
 }

@@ -258,8 +258,7 @@ public final class Discovery {
                 : "a majority of cluster.peers, including every peer that is running";
         report(
                 (arrival.join() == null
-                                ? "Waiting for peers before joining or forming a cluster."
-                                        + " Forming a new cluster requires " + founders + ". Peer status: "
+                                ? "Waiting to join or form a cluster. A new cluster requires " + founders + ". "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());

@@ -61,9 +61,9 @@ public final class StartingFiles {
         if (!stored.isEmpty()) {
             throw new StorageException(
                     StorageException.Kind.WRONG_CLUSTER,
-                    "Node " + id
-                            + " cannot join the cluster because its data directory already contains keys. Start with an empty --data-dir,"
-                            + " and copy the keys with \"kvorum export\" and \"kvorum import\"");
+                    "Cannot join a cluster because the data directory of " + id + " already contains keys."
+                            + " Save them with \"kvorum export\", join with an empty --data-dir,"
+                            + " then run \"kvorum import\"");
         }
         stored.directory().deleteDurably(StateFile.VOTER);
     }

@@ -45,7 +45,7 @@ final class StartingTopology {
         if (!topology.isNode(self.id())) {
             LOG.warn(
                     "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, wait for"
-                            + " rebalancing to finish, then restart it with --join and an empty data directory",
+                            + " rebalancing to finish, then restart the node with --join and an empty data directory",
                     self.id());
         }
         return topology;

@@ -29,14 +29,14 @@ public record StateFile<T>(
      */
     public static final StateFile<Topology> SETTLED = memberList(
             "settled.json",
-            "Without the file, the node copies its key ranges from the other members before serving reads for them");
+            "Without the file, the node must copy its keys from the other members before it can serve reads");
 
     /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
     public static final StateFile<Lives> LIVES = dispensable(
             "lives.json",
             Lives::toJson,
             Lives::fromJson,
-            "The other members will determine whether this node has lost data. No action is needed");
+            "The other members will restore any data that this node has lost. No action is needed");
 
     public static final StateFile<VoterState> VOTER = dispensable(
             "voters.json",

@@ -97,7 +97,8 @@ final class StoreWalks {
             }
         }
         throw new KvorumException(
-                FailureCode.INVALID_REQUEST, "Scan cursor " + asked.cursor() + " no longer exists; restart the scan");
+                FailureCode.INVALID_REQUEST,
+                "Scan cursor " + asked.cursor() + " no longer exists, so the scan must start over");
     }
 
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
@@ -125,8 +126,7 @@ final class StoreWalks {
                     .max(Comparator.comparing((OpenWalk walk) -> walk.hasEnded)
                             .thenComparingLong(walk -> now - walk.usedNanos))
                     .orElseThrow(() -> new KvorumException(
-                            FailureCode.OVERLOADED,
-                            MAX_WALKS + " record scans are already in progress; try again later")));
+                            FailureCode.OVERLOADED, MAX_WALKS + " record scans are already in progress")));
         }
         OpenWalk walk = new OpenWalk(opened++);
         walks.add(walk);

@@ -92,7 +92,7 @@ final class Summary {
                 + switch (replica.mend()) {
                     case HINT -> "a hint stored on " + keeper(replica, told) + " will repair " + it;
                     case MOVE -> "the layout change will copy the key to " + it;
-                    case READ_REPAIR -> "the next read or anti-entropy will repair " + it;
+                    case READ_REPAIR -> "the next read or anti-entropy run will repair " + it;
                 };
     }
 

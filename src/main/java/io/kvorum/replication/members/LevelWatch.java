@@ -152,7 +152,7 @@ public final class LevelWatch implements TopologyListener {
                         + levels.own().uses()
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
-                                : ": " + String.join("; ", reasons)
+                                : ". " + String.join(". ", reasons)
                                         + ". Start or upgrade these members, or remove their cluster.maxLevel setting"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }

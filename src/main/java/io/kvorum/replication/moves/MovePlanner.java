@@ -5,6 +5,7 @@ import io.kvorum.cluster.LayoutChange;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Move;
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
@@ -90,7 +91,7 @@ record MovePlanner(
                 .filter(id -> copyOf(id) != Readiness.Copy.DONE)
                 .toList();
         if (!copying.isEmpty()) {
-            return new Wait("The switch to the new layout is waiting for " + names(copying), copying);
+            return new Wait("Waiting for " + NodeNames.listed(copying) + " to finish copying keys", copying);
         }
         LayoutChange wanted = layout.wanted();
         return new Elect(layout.switched(
@@ -164,10 +165,10 @@ record MovePlanner(
 
     private static Wait awaiting(List<String> absent) {
         return new Wait(
-                "The layout change is waiting for " + names(absent)
+                "The layout change is waiting for " + NodeNames.listed(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". If the node is new, run \"kvorum cluster join\" to add it"
-                        + " without waiting",
+                        + " \"kvorum cluster leave\". If the node is new, \"kvorum cluster join\" makes it"
+                        + " a member before it has all its keys",
                 absent);
     }
 
@@ -238,7 +239,8 @@ record MovePlanner(
         if (!nameless.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Zone-aware placement needs a zone for every node, but none is set for " + names(nameless)
+                    "Zone-aware placement needs a zone for every node, but node.zone is not set on "
+                            + NodeNames.listed(nameless)
                             + ". Restart " + (nameless.size() == 1 ? "it" : "them") + " with --set node.zone=NAME",
                     Map.of("nodes", nameless));
         }

@@ -224,16 +224,16 @@ final class ReceiptBatch implements Change {
     private KvorumException tooOld(Entry entry, long nowMillis) {
         long ageMillis = nowMillis - entry.birth().millis();
         String why = ageMillis > keepMillis
-                ? "The write id is " + ageMillis + " ms old, but write results are kept for only " + keepMillis
+                ? "The write id has expired. Its timestamp is " + ageMillis + " ms old, and the limit is " + keepMillis
                         + " ms. Check the client's clock"
-                : "This write overlapped with another write to the same key, so the node cannot tell if it is a duplicate";
+                : "This write overlapped with another write to the same key, which prevented the check for duplicates";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
                         FailureCode.ID_TOO_OLD,
                         why + ". This attempt was not applied; send the write again with a new id")
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
-                        why + ". The write may or may not have been applied; read the key to find out",
+                        why + ". Your write may or may not have been applied; read the key to find out",
                         Map.of(Attempt.REPEATABLE, false));
     }
 

@@ -43,7 +43,7 @@ public record MoveProgress(String summary, Double copied, List<String> waitsFor,
 
     private static String beforeMove(Layout layout, MoveStatus move) {
         if (move.lackingNodes() == 0) {
-            return "about to move" + waits(move);
+            return "about to move keys" + waits(move);
         }
         int copies = Math.min(layout.spec().n(), layout.nodes().size());
         return copies + (copies == 1 ? " copy" : " copies") + "; start "

@@ -1,5 +1,6 @@
 package io.kvorum.replication.watch;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -223,8 +224,8 @@ final class Mark {
             result.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
                     "Too few members are available for the watch: each key needs " + required + " of its replicas, but "
-                            + (answered.isEmpty() ? "no member" : "only " + String.join(", ", answered.keySet()))
-                            + " responded"
+                            + (answered.isEmpty() ? "no member" : "only " + NodeNames.listed(answered.keySet()))
+                            + " responded successfully"
                             + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));
         }

@@ -99,6 +99,6 @@ class StartingFilesTest {
 
         assertThatThrownBy(() -> start(JOINING, 1))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("its data directory already contains keys");
+                .hasMessageContainingAll("the data directory of", "already contains keys");
     }
 }

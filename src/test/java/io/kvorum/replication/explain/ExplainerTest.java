@@ -96,7 +96,7 @@ class ExplainerTest {
         hold(OLD, "c");
         assertThat(explain().summary())
                 .isEqualTo(
-                        "The replicas differ: a read would return \"green\". c is stale, and the next read or anti-entropy will repair"
+                        "The replicas differ: a read would return \"green\". c is stale, and the next read or anti-entropy run will repair"
                                 + " it.");
         assertThat(calls).containsExactlyInAnyOrder("look", "fetch");
     }

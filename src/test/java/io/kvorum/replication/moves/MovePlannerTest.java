@@ -140,7 +140,7 @@ class MovePlannerTest {
                 naming(switched(moving(named, begun(wanting(named, zonesOn)).members(), null)), "a", "typo");
 
         assertThat(waited(applied(renamed, "c")).detail())
-                .contains("none is set for c. Restart it with --set node.zone=NAME");
+                .contains("node.zone is not set on c. Restart it with --set node.zone=NAME");
         assertThat(begun(naming(applied(renamed, "c"), "c", "north")).members().zones())
                 .isEqualTo(Map.of("a", "east", "b", "west", "c", "north"));
         assertThat(begun(wanting(renamed, zonesOn)).members().zones()).containsEntry("a", "typo");

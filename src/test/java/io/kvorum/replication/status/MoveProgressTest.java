@@ -55,6 +55,6 @@ class MoveProgressTest {
                 .isEqualTo("1 copy; start one more node");
         assertThat(MoveProgress.of(THREE, new MoveStatus("", List.of("b1")), Map.of())
                         .summary())
-                .isEqualTo("about to move, waiting for b1");
+                .isEqualTo("about to move keys, waiting for b1");
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.replication.paxos.voters;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import java.util.List;
@@ -16,8 +17,8 @@ record StallReason(String text, boolean mayPass) {
             new StallReason("The node has just started and is waiting to hear from another member", true);
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
-    private static final String CONFIRM = "permanently stop any removed or unlisted nodes,"
-            + " then run \"kvorum cluster confirm\"";
+    private static final String CONFIRM =
+            "permanently stop every node that is not a current member. Then run \"kvorum cluster confirm\"";
 
     /**
      * Null when there is none.
@@ -31,7 +32,7 @@ record StallReason(String text, boolean mayPass) {
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
                     ? new StallReason(
-                            "No member has a list of Paxos voters, but a node that left the cluster may still have one. To recover, "
+                            "The list of Paxos voters is lost, but a former member may still be using it. To recover, "
                                     + CONFIRM,
                             false)
                     : awaiting("The first election of Paxos voters", tally.absentMembers());
@@ -77,10 +78,10 @@ record StallReason(String text, boolean mayPass) {
                 .toList();
         return new StallReason(
                 "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
-                        + names(voters.ids()) + "). Waiting for " + described(tally, others)
+                        + String.join(", ", voters.ids()) + "). Waiting for " + described(tally, others)
                         + (others.size() == 1
-                                ? ". Start it with its original data directory"
-                                : ". Start them with their original data directories")
+                                ? ". Restart it with its original data directory"
+                                : ". Restart them with their original data directories")
                         + ". As a last resort, " + CONFIRM,
                 true);
     }
@@ -90,13 +91,13 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying keys from their previous replicas; try again later"
+                "The node is still copying keys from their previous replicas"
                         + gone.stream()
                                 .map(voter -> ". Node " + voter.id()
                                         + (tally.answers(voter.id()) ? " has lost its data" : " is not responding"))
                                 .collect(Collectors.joining())
                         + (troubles.isEmpty() ? "" : ". " + String.join(". ", troubles))
-                        + ". If copying cannot finish because most of a key's replicas are lost, " + CONFIRM,
+                        + ". Wait for the copy to finish. If a majority of a key's replicas are lost, " + CONFIRM,
                 true);
     }
 
@@ -114,6 +115,6 @@ record StallReason(String text, boolean mayPass) {
     }
 
     static String names(List<String> ids) {
-        return String.join(", ", ids);
+        return NodeNames.listed(ids);
     }
 }
