@@ -77,20 +77,17 @@ public record MemberEntry(
         Objects.requireNonNull(member, "member");
         Objects.requireNonNull(status, "status");
         if (changedAt < 1) {
-            throw new IllegalArgumentException("A member's epoch must be at least 1, got " + changedAt);
+            throw new IllegalArgumentException("a member's epoch must be at least 1, got " + changedAt);
         }
         attributes.forEach((name, text) -> {
             if (!NAME.matcher(name).matches() || !TEXT.matcher(text).matches()) {
                 throw new IllegalArgumentException("the member attribute \"" + name + "\" has an invalid "
-                        + (NAME.matcher(name).matches() ? "value, \"" + text + "\"" : "name"));
+                        + (NAME.matcher(name).matches() ? "value \"" + text + "\"" : "name"));
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {
-            throw new IllegalArgumentException(member.id()
-                    + (attributes.isEmpty()
-                            ? " has no attributes, so its attribute epoch must be 0"
-                            : " has attributes, so its attribute epoch must be at least 1")
-                    + ", got " + describedAt);
+            throw new IllegalArgumentException("the epoch of " + member.id() + "'s attributes must be "
+                    + (attributes.isEmpty() ? "0 when there are none" : "at least 1") + ", got " + describedAt);
         }
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

@@ -21,15 +21,15 @@ public record Move(
         joining = List.copyOf(joining);
         leaving = List.copyOf(leaving);
         if (Math.min(number, epoch) < 1 || Math.max(number, epoch) >= Topology.MAX_EPOCH) {
-            throw new IllegalArgumentException("the sequence number and epoch of a layout change must be between 1 and "
-                    + (Topology.MAX_EPOCH - 1));
+            throw new IllegalArgumentException(
+                    "a layout change has a sequence number or epoch outside the range 1 to "
+                            + (Topology.MAX_EPOCH - 1));
         }
         if (members.isEmpty()
                 || members.size() > Topology.MAX_MEMBERS
                 || !joining.stream().map(Member::id).allMatch(members::contains)
                 || leaving.stream().anyMatch(members::contains)) {
-            throw new IllegalArgumentException("the new layout must have between 1 and " + Topology.MAX_MEMBERS
-                    + " members, include every joining node and exclude every leaving node");
+            throw new IllegalArgumentException("the new layout has an invalid set of members");
         }
     }
 }

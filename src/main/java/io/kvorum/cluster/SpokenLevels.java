@@ -42,11 +42,11 @@ public record SpokenLevels(int build, int speaks, int requires, int uses) {
      * @param version one that does
      */
     public String tooLittle(String node, int least, String version) {
-        return "This cluster requires protocol level " + least + ", but " + node + " supports only level " + speaks
-                + ". "
+        return "This cluster requires protocol level " + least + ", but " + node
                 + (build < least
-                        ? "Upgrade " + node + " to version " + version + " or later"
-                        : "Remove the cluster.maxLevel setting on " + node);
+                        ? " supports only level " + speaks + ". Upgrade " + node + " to version " + version
+                                + " or later"
+                        : " is limited to level " + speaks + ". Remove the cluster.maxLevel setting on " + node);
     }
 
     @Override

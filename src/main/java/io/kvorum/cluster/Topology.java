@@ -115,7 +115,7 @@ public final class Topology {
         }
         if (settledAt < 0 || settledAt > epoch) {
             throw new IllegalArgumentException(
-                    "the settled epoch must be between 0 and " + epoch + ", got " + settledAt);
+                    "the epoch of the last completed change must be between 0 and " + epoch + ", got " + settledAt);
         }
         return new Topology(
                 epoch, new TopologyContent(byId(epoch, entries), byId(epoch, applicants), layout, settledAt));
@@ -344,9 +344,10 @@ public final class Topology {
             if (other.id().equals(newcomer.id()) || other.address().equals(newcomer.address())) {
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        newcomer.id() + " cannot join at " + newcomer.address() + ": " + other.id()
-                                + (isMember(other.id()) ? " is already a member at " : " is already joining at ")
-                                + other.address() + ". Remove that node first, or use a different "
+                        "Cannot join as " + newcomer.id() + " at " + newcomer.address() + ": "
+                                + (isMember(other.id()) ? "the member " : "the joining node ") + other.id()
+                                + " already exists at " + other.address()
+                                + ". Remove the existing node, or use another "
                                 + (other.id().equals(newcomer.id()) ? "id" : "address"),
                         Map.of("id", other.id(), "address", other.address(), "joining", newcomer.address()));
             }

@@ -20,8 +20,8 @@ public record AccessConfig(
             "access.accountsFile", "The accounts file written by \"kvorum token\". Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "File of secrets for authenticating nodes without certificates, one per line (minimum 32 characters)."
-                    + " Nodes sign with the first and accept any of them.");
+            "File of shared secrets, one per line, each at least 32 characters. Replaces node certificates. Nodes"
+                    + " sign with the first secret and accept any.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),
@@ -37,8 +37,8 @@ public record AccessConfig(
             "access.bus",
             new BooleanType(),
             true,
-            "Whether an embedded node serves requests on the event bus, which has no authentication."
-                    + " Turn it off if the bus is clustered or bridged.");
+            "Whether an embedded node serves requests on the event bus, which has no authentication. Set to false"
+                    + " if the bus is clustered or bridged.");
 
     static final AccessConfig DEFAULT = new AccessConfig(
             ACCOUNTS_FILE.defaultValue(),

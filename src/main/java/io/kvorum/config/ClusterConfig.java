@@ -30,7 +30,7 @@ public record ClusterConfig(
                     "cluster.peers",
                     new PeersType(),
                     List.<Member>of(),
-                    "The other members. May include this node, so that all nodes can share one list. Flag and"
+                    "The cluster's members. Listing this node is optional, so nodes can share one list. Flag and"
                             + " environment variable format: id=host:port,id=host:port.")
             .flag("--peers");
 
@@ -54,7 +54,7 @@ public record ClusterConfig(
             new OptionalType<>(new IntegerType(
                     1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
-            "Highest protocol and file format level the cluster may use. Set it to keep an upgrade reversible. See"
+            "Highest protocol level the cluster may use; also limits file formats. Keeps an upgrade reversible. See"
                     + " operate/upgrade.md in the manual.");
 
     static final ConfigField<Founders> FOUNDERS = ConfigField.of(

@@ -17,7 +17,7 @@ public record ConfigError(String path, String source, String found, String expec
     static final String UNKNOWN_SETTING = "an unknown setting";
     static final String UNKNOWN_VARIABLE = "unknown variable";
     static final String DUPLICATE_KEY = "a duplicate key";
-    static final String TOO_MANY = "stopped after " + ConfigLoader.MAX_ERRORS + " errors";
+    static final String TOO_MANY = "too many errors";
     static final String DEFAULT_SOURCE = "default";
 
     /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */

@@ -42,7 +42,7 @@ public final class ConfigLoader {
             .collect(Collectors.toUnmodifiableSet());
 
     private static final String SCHEMA_KEY = "$schema";
-    private static final String CODE = "code";
+    private static final String CODE = "application code";
     private static final long MAX_FILE_BYTES = 1024 * 1024;
 
     /** Nobody reads more; what is left after so many is not looked at. */
@@ -98,7 +98,7 @@ public final class ConfigLoader {
         QuorumConfig.derive(settings);
         if (isHopeless()) {
             errors.add(new ConfigError(
-                    "", "all sources", ConfigError.TOO_MANY, "fewer errors; fix them to see any others"));
+                    "", "all sources", ConfigError.TOO_MANY, "fewer errors; fix those above to see any others"));
         } else {
             ConfigRules.checkTogether(settings, errors);
         }

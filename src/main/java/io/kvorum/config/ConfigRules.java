@@ -24,7 +24,7 @@ final class ConfigRules {
                     1,
                     "pending requests would otherwise be cut off"),
             atLeast(LimitsConfig.URI, 3, LimitsConfig.KEY, 512, "percent-encoding can triple a key's length"),
-            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "a batch must hold the largest value after escaping"),
+            atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "JSON escaping enlarges values"),
             atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a log segment must hold a full batch"),
             new Rule(
                     ConfigRules::outlivesWhatIsUnderWay,
@@ -139,9 +139,9 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever) or at least " + min + "; the minimum is 16 x "
-                    + QuorumConfig.MAX_TIMEOUT
-                    + " + 4 x " + ClockConfig.MAX_SKEW + ", because older writes may be in flight for that long. "
+            String expected = "0 (keep forever) or at least " + min + "; tombstones must outlive delayed writes."
+                    + " The minimum is 16 x " + QuorumConfig.MAX_TIMEOUT + " + 4 x " + ClockConfig.MAX_SKEW
+                    + ", converted to seconds. "
                     + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
         }
@@ -158,8 +158,8 @@ final class ConfigRules {
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
                 String found = ConfigError.IS + "this node's id, " + ConfigType.show(own) + by(settings, NodeConfig.ID)
-                        + ", but " + peer.address() + " is not this node's address";
-                String expected = "another id, or the address in http.advertised";
+                        + ", but the entry has a different address, " + peer.address();
+                String expected = "the address in http.advertised or a different id";
                 errors.add(new ConfigError(path + ".id", source, found, expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
@@ -186,7 +186,7 @@ final class ConfigRules {
 
     private static void listensToOthers(Settings settings, List<ConfigError> errors) {
         if (settings.intOf(HttpConfig.PORT) == HttpConfig.NO_PORT && !isAlone(settings)) {
-            String expected = "between 0 and 65535; -1 disables the port, but other members must reach this node";
+            String expected = "between 0 and 65535; a node with peers cannot disable its port";
             report(settings, errors, HttpConfig.PORT, expected);
         }
     }
@@ -195,8 +195,8 @@ final class ConfigRules {
         String host = settings.get(HttpConfig.HOST);
         if (!isAlone(settings) && Address.isWildcard(host) && settings.get(HttpConfig.ADVERTISED) == null) {
             String path = HttpConfig.ADVERTISED.path();
-            String expected = "the host:port at which other members can reach this node; it is required because the"
-                    + " node listens on " + host + by(settings, HttpConfig.HOST);
+            String expected = "a host:port that peers can reach; the node listens on the wildcard address " + host
+                    + by(settings, HttpConfig.HOST);
             errors.add(
                     new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), ConfigError.MISSING, expected));
         }

@@ -25,7 +25,7 @@ final class ConfigWarnings {
         HttpConfig http = config.http();
         if (http.listensBeyondLoopback() && !config.namesAccounts()) {
             warnings.add("http.host is " + http.host()
-                    + ": there is no authentication, so anyone who can reach port " + http.port()
+                    + " and authentication is off: anyone who can reach port " + http.port()
                     + " can read and change everything. " + AccessConfig.HOW_TO_CLOSE);
         } else if (http.listensBeyondLoopback() && !config.tls().isOn()) {
             warnings.add("tls.mode is off and http.host is " + http.host()
@@ -59,8 +59,8 @@ final class ConfigWarnings {
                     + " http.idleTimeoutMs above " + POOLED_MILLIS + ".");
         }
         if (http.port() == 0 && http.advertised() == null && !cluster.peers().isEmpty()) {
-            warnings.add("http.port is 0: the port changes at each start, so peers cannot find this node. Set"
-                    + " http.port or http.advertised.");
+            warnings.add("http.port is 0: the port changes at each start, so peers cannot find this node. Use"
+                    + " a fixed port, or set http.advertised.");
         }
     }
 
@@ -96,10 +96,10 @@ final class ConfigWarnings {
 
     private static void durability(WalConfig wal, List<String> warnings) {
         if (wal.fsync() == FsyncPolicy.INTERVAL) {
-            warnings.add("wal.fsync is interval: a machine crash may lose the writes acknowledged in the last "
+            warnings.add("wal.fsync is \"interval\": a machine crash may lose the writes acknowledged in the last "
                     + wal.fsyncIntervalMs() + " ms.");
         } else if (wal.fsync() == FsyncPolicy.NEVER) {
-            warnings.add("wal.fsync is never: a machine crash may lose any number of acknowledged writes.");
+            warnings.add("wal.fsync is \"never\": a machine crash may lose any number of acknowledged writes.");
         }
     }
 }

@@ -38,7 +38,7 @@ public record HttpConfig(
                             "^([0-9A-Fa-f:.]{2,45}|" + Address.HOST_PATTERN + ")$",
                             Address::isHost),
                     Address.LOOPBACK,
-                    "The interface to listen on. Without accounts, use loopback or a trusted network.")
+                    "The interface to listen on. If authentication is off, use loopback or a trusted network.")
             .flag("--addr");
 
     static final ConfigField<Long> PORT = ConfigField.integer(
@@ -80,8 +80,8 @@ public record HttpConfig(
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
             "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host"
-                    + " are always allowed. If the list is empty, the API accepts any host. So does the web"
-                    + " console, if authentication is on.");
+                    + " are always allowed. An empty list allows any host for the API and, with authentication on,"
+                    + " for the web console.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

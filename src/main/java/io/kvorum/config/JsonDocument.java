@@ -97,7 +97,7 @@ final class JsonDocument {
         }
         JsonNode tree = value(parser, "");
         if (parser.nextToken() != null) {
-            broken(parser.currentTokenLocation(), "unexpected text after the end of the JSON value");
+            broken(parser.currentTokenLocation(), "unexpected text after the end of the document");
             return;
         }
         root = tree;
@@ -147,7 +147,7 @@ final class JsonDocument {
 
     private void broken(JsonLocation place, String reason) {
         String source = place == null ? name : at(place);
-        errors.add(new ConfigError("", source, "invalid JSON (" + reason + ")", "valid JSON without comments"));
+        errors.add(new ConfigError("", source, "invalid JSON (" + reason + ")", "standard syntax without comments"));
     }
 
     private String at(JsonLocation place) {

@@ -48,7 +48,7 @@ public final class Libraries {
         if (!holds(() -> ThreadAwareExecutor.class.isAssignableFrom(EventExecutor.class))) {
             lacking.add("Netty 4.2");
         } else if (!holds(() -> HttpHeaders.ACCEPT != null)) {
-            lacking.add("matching versions of Netty and Vert.x");
+            lacking.add("a Netty version that is compatible with Vert.x");
         }
         if (!holds(() -> PackageVersion.VERSION.getMinorVersion() >= OLDEST_JACKSON_MINOR)) {
             lacking.add("Jackson 2." + OLDEST_JACKSON_MINOR + " or newer");

@@ -72,7 +72,7 @@ public record LimitsConfig(
             64,
             1,
             1024,
-            "Maximum unresolved siblings per key; writes that would add more are rejected.");
+            "Maximum conflicting versions (siblings) per key; writes that add more are rejected.");
 
     static final ConfigField<Long> IN_FLIGHT = ConfigField.integer(
             "limits.inFlightRequests", "", 10_000, 1, 1_000_000, "Maximum concurrent requests; more are rejected.");
@@ -100,8 +100,8 @@ public record LimitsConfig(
             268_435_456,
             8192,
             1_099_511_627_776L,
-            "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers have"
-                    + " a separate limit, half this size.");
+            "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers get"
+                    + " half as much memory in addition.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
@@ -112,8 +112,8 @@ public record LimitsConfig(
             8_388_608,
             8192,
             536_870_912,
-            "Maximum size of a batch (client requests, replication, disk writes). At least 8 x"
-                    + " limits.valueBytes, to allow for escaping.");
+            "Maximum size of a batch (client requests, replication, disk writes). At least 8 x limits.valueBytes,"
+                    + " because JSON escaping enlarges values.");
 
     static final ConfigField<Long> HINTS = ConfigField.integer(
             "limits.hintRecords",
@@ -121,8 +121,8 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Maximum hints kept in memory per unreachable peer (up to 64 MiB). Anti-entropy repairs the rest when the"
-                    + " peer returns.");
+            "Maximum hints in memory per unreachable peer. Their total size is capped at 64 MiB. Anti-entropy"
+                    + " delivers other missed writes.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",

@@ -44,12 +44,12 @@ public record QuorumConfig(
                     0,
                     1,
                     QuorumSpec.MAX_N,
-                    "Replicas that must have a write on disk before it is acknowledged. At most n.")
+                    "Number of replicas that must persist a write before it is acknowledged. At most n.")
             .derived(MAJORITY)
             .flag("--w");
 
     static final ConfigField<Long> R = ConfigField.integer(
-                    "quorum.r", "", 0, 1, QuorumSpec.MAX_N, "Replicas that must answer a read. At most n.")
+                    "quorum.r", "", 0, 1, QuorumSpec.MAX_N, "Number of replicas that must answer a read. At most n.")
             .derived(MAJORITY)
             .flag("--r");
 

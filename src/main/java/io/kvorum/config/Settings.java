@@ -22,7 +22,7 @@ final class Settings {
     }
 
     private static final Source DEFAULT = path -> ConfigError.DEFAULT_SOURCE;
-    private static final Source CODE = path -> "code";
+    private static final Source CODE = path -> "application code";
 
     private record Setting(Object value, Source source, boolean good) {}
 

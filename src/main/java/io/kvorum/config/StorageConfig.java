@@ -28,15 +28,15 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
             "storage.cacheBytes",
             new OptionalType<>(new IntegerType(16L << 20, 1L << 40)),
             DEFAULT.cacheBytes(),
-            "Off-heap memory for the disk engine's cache, indexes, filters and write buffers. If unset,"
-                    + " derived from the memory limit or the heap.");
+            "Off-heap memory for the disk engine's cache, indexes, filters and write buffers. The default depends"
+                    + " on available memory.");
 
     static final ConfigField<List<Quota>> QUOTAS = ConfigField.of(
             "storage.quotas",
             new QuotasType(),
             DEFAULT.quotas(),
-            "Storage limit per key prefix on this node, in bytes or as a percentage of its capacity."
-                    + " Changes in the configuration file apply without a restart.");
+            "Storage limit per key prefix, in bytes or as a percentage of this node's capacity. Changes in the"
+                    + " configuration file apply without a restart.");
 
     public StorageConfig {
         Objects.requireNonNull(engine, "engine");

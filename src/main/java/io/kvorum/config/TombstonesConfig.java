@@ -16,8 +16,8 @@ public record TombstonesConfig(long keepSeconds) {
             864_000,
             0,
             3_153_600_000L,
-            "How long to keep tombstones; 0 means forever. They are kept longer if a member still has an older"
-                    + " version. A nearly full node purges earlier. Must match on all members.");
+            "How long to keep tombstones; 0 means forever. A tombstone stays while any member holds the deleted"
+                    + " value. A nearly full node purges earlier. Must match on all members.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));

@@ -107,8 +107,8 @@ public final class BatchItem {
         if (operation == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The item's \"" + OP + "\" must be one of " + String.join(", ", new TreeSet<>(OPERATIONS.keySet()))
-                            + ", got \"" + name + "\"");
+                    "The item has an unknown \"" + OP + "\" value \"" + name + "\". Valid values: "
+                            + String.join(", ", new TreeSet<>(OPERATIONS.keySet())));
         }
         SHAPES.get(operation).requireKnown(said);
         KeyRequest request = requests.read(operation, said, others.apply(operation));

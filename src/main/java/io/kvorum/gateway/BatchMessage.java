@@ -52,7 +52,8 @@ final class BatchMessage implements Batch.Transport {
         return item instanceof JsonObject object
                 ? BatchItem.of(object.getMap())
                 : BatchItem.refused(
-                        new KvorumException(FailureCode.INVALID_REQUEST, "The item must be a JsonObject, got " + item),
+                        new KvorumException(
+                                FailureCode.INVALID_REQUEST, "The item must be a JsonObject, got \"" + item + "\""),
                         0);
     }
 

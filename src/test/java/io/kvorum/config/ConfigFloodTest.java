@@ -49,7 +49,7 @@ class ConfigFloodTest {
             List<ConfigError> errors = errorsOf(text);
             assertThat(errors).hasSize(ConfigLoader.MAX_ERRORS + 1);
             assertThat(errors.get(ConfigLoader.MAX_ERRORS))
-                    .hasToString("stopped after 100 errors; fix them to see any others");
+                    .hasToString("too many errors; fix those above to see any others");
         }
     }
 

@@ -71,10 +71,10 @@ class KvorumConfigTest {
         assertThat(failure.errors())
                 .extracting(ConfigError::toString)
                 .containsExactly(
-                        "code: unknown setting http.prot (expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport);"
+                        "application code: unknown setting http.prot (expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport);"
                                 + " did you mean \"port\"?",
-                        "code: repair must be one of async, blocking, got 1",
-                        "code: quorum.w must be at most quorum.n, got 2; quorum.n is 1 (default)");
+                        "application code: repair must be one of async, blocking, got 1",
+                        "application code: quorum.w must be at most quorum.n, got 2; quorum.n is 1 (default)");
     }
 
     @Test
@@ -120,7 +120,7 @@ class KvorumConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{\"http\": {\"host\": \"10.0.0.7\"}} | http.host is 10.0.0.7: there is no authentication",
+                "{\"http\": {\"host\": \"10.0.0.7\"}} | http.host is 10.0.0.7 and authentication is off",
                 "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w (1) + quorum.r (2) is not greater than quorum.n (3)",
                 "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests that need more replicas",
                 "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5, but only 3 members are configured: each key",

@@ -69,7 +69,7 @@ class LevelNodesTest extends NodesTest {
         awaitAllUse(HIGHEST);
         assertThatThrownBy(() -> nodes.with("cluster.maxLevel=1").join("node4", "node2"))
                 .hasStackTraceContaining("This cluster requires protocol level " + HIGHEST
-                        + ", but node4 supports only level 1. Remove the cluster.maxLevel setting on node4");
+                        + ", but node4 is limited to level 1. Remove the cluster.maxLevel setting on node4");
         assertThat(nodes.node("node1").memberIds()).isEqualTo(ALL);
     }
 

@@ -85,7 +85,8 @@ public final class AccessControl {
         }
         if (config.namesAccounts() && !hasAccounts) {
             LOG.warn(
-                    "access.accountsFile contains no accounts, so anyone has access. Run \"kvorum token create\" to add an account");
+                    "access.accountsFile contains no accounts, so anyone can access this node."
+                            + " Run \"kvorum token create\" to add an account");
         }
     }
 

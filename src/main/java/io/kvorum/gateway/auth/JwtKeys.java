@@ -49,7 +49,7 @@ final class JwtKeys {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
                     "the file contains no public signing key. Expected the identity provider's JWKS ({\"keys\": […]}) or a PEM file (BEGIN"
-                            + " PUBLIC KEY or BEGIN CERTIFICATE). Supported algorithms are "
+                            + " PUBLIC KEY or BEGIN CERTIFICATE). Supported algorithms: "
                             + String.join(", ", ALGORITHMS));
         }
     }

@@ -56,7 +56,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Move the file away, or start once with --salvage to rename it. " + file.withoutIt(),
+                    damage + ". Rename the file, or restart with --salvage to do so automatically. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();

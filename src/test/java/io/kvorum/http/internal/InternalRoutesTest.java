@@ -589,7 +589,7 @@ class InternalRoutesTest {
 
         String[] held = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=1,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", held).json().getString("detail"))
-                .endsWith("node4 supports only level 1. Remove the cluster.maxLevel setting on node4");
+                .endsWith("node4 is limited to level 1. Remove the cluster.maxLevel setting on node4");
 
         String[] ready = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=2,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", ready).status()).isEqualTo(204);
