@@ -185,7 +185,7 @@ public final class RequestRules {
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     FailureCode.INVALID_CONTEXT,
-                    e.getMessage() + ". Read the key again and send back the \"context\" unchanged");
+                    e.getMessage() + ". Read the key again and use the \"context\" from that response");
         }
     }
 

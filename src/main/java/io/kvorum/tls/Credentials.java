@@ -91,7 +91,8 @@ public final class Credentials {
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("Cannot set up TLS with the configured files: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "The TLS library rejected the configured certificates or key (" + e.getMessage() + ")", e);
         }
     }
 

@@ -81,7 +81,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private static void show(
             MeterRegistry meters, String file, Supplier<Number> secondsLeft, Supplier<Number> expiring) {
         Gauge.builder("kvorum.tls.expiry", secondsLeft)
-                .description("Time until the next certificate expires, per TLS file")
+                .description("Time until the earliest certificate expiry, per file")
                 .baseUnit("seconds")
                 .tag("file", file)
                 .register(meters);

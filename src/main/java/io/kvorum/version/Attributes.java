@@ -71,8 +71,8 @@ public final class Attributes {
                     "an attribute cannot be named \"" + name + "\", because a record has a field of that name");
         }
         if (!isName(bytes, 0, bytes.length)) {
-            throw new IllegalArgumentException("an attribute name must have 1 to " + LONGEST_NAME
-                    + " letters and digits and begin with a lowercase letter, got \"" + name + "\"");
+            throw new IllegalArgumentException("an attribute name must be 1 to " + LONGEST_NAME
+                    + " alphanumeric characters starting with a lowercase letter, got \"" + name + "\"");
         }
     }
 

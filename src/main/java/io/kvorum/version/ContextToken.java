@@ -69,7 +69,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
         }
         int sealed = bytes.length - Integer.BYTES;
         if (sealed < HEAD_LENGTH || ByteBuffer.wrap(bytes).getInt(sealed) != Checksum.of(bytes, 0, sealed)) {
-            throw MalformedRecordException.checksum("The context token is truncated or modified");
+            throw MalformedRecordException.checksum("The context token has been truncated or modified");
         }
         return read(ByteBuffer.wrap(bytes, 1, sealed - 1), key);
     }

@@ -14,10 +14,12 @@ public record Dot(String actor, long counter) implements Comparable<Dot> {
 
     public Dot {
         Objects.requireNonNull(actor, "actor");
-        if (actor.isEmpty() || counter < 1) {
+        if (actor.isEmpty()) {
+            throw new IllegalArgumentException("a write ID must name the node that made the write");
+        }
+        if (counter < 1) {
             throw new IllegalArgumentException(
-                    "A dot (write id) needs a non-empty actor and a counter of at least 1, got actor \"" + actor
-                            + "\" and counter " + counter);
+                    "the counter of write ID " + actor + ":" + counter + " must be at least 1");
         }
     }
 

@@ -11,7 +11,7 @@ public enum Level {
     ATTRIBUTES(2, "Stored data can carry metadata, and nodes preserve metadata that they do not recognize"),
     LISTS_AND_EXPIRY(3, "Keys can be listed in order, values can expire, and a value can be a JSON document"),
     CONDITIONAL_WRITES(4, "Replicas run Paxos rounds for conditional writes and linearizable reads"),
-    PROMISE_FLOOR(5, "Expired and deleted keys that were used in conditional writes are now purged faster"),
+    PROMISE_FLOOR(5, "Keys used in conditional writes are now purged sooner after expiry or deletion"),
     RETRYABLE_WRITES(6, "Writes can have an ID, which makes them safe to retry");
 
     private final int number;

@@ -360,7 +360,7 @@ public final class PlainLine {
         try {
             return toRecord(Arrays.copyOfRange(line, from, to));
         } catch (NotPlain e) {
-            throw new IllegalStateException("Cannot decode a stored record that was already parsed", e);
+            throw new IllegalStateException("A stored record passed validation but could not be decoded", e);
         }
     }
 

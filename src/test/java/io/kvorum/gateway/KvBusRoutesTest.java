@@ -212,7 +212,7 @@ class KvBusRoutesTest {
                 new JsonObject().put("key", "k").put("value", new byte[] {1}).put("valueBase64", "AQ==");
         assertError(ask("put", both), "invalid_request", "got both");
         JsonObject forged = new JsonObject().put("key", "k").put("context", "forged");
-        assertError(ask("delete", forged), "invalid_context", "send back the \"context\"");
+        assertError(ask("delete", forged), "invalid_context", "use the \"context\" from that response");
         JsonObject large = new JsonObject().put("key", "k").put("value", "x".repeat(1 << 20) + "x");
         assertError(ask("put", large), "too_large", "1048577");
     }

@@ -43,7 +43,7 @@ class AttributesTest {
     void a_name_that_is_not_short_lower_camel_case_is_refused(String name) {
         assertThatThrownBy(() -> Attributes.of(Map.of(name, "")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("begin with a lowercase letter, got \"" + name + "\"");
+                .hasMessageContaining("starting with a lowercase letter, got \"" + name + "\"");
     }
 
     @ParameterizedTest

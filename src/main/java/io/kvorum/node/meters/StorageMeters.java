@@ -158,7 +158,8 @@ public final class StorageMeters implements StorageListener {
             LOG.error("This node is stopping because its disk cannot be trusted after an I/O error", cause);
         } else {
             LOG.error(
-                    "The storage engine failed; this node is stopping. All acknowledged writes are in its write-ahead log",
+                    "The storage engine failed; this node is stopping."
+                            + " All acknowledged writes are safe in the write-ahead log",
                     cause);
         }
         fatal.accept(cause);

@@ -91,8 +91,8 @@ public final class Ballast {
 
     private void adjusted(Change change) {
         if (change == Change.RELEASED) {
-            notices.accept("The disk is nearly full, so the reserve file \"" + FILE
-                    + "\" was deleted to make room for deletes and compaction. Delete keys, or free disk space");
+            notices.accept("The disk is nearly full. Removed the reserve file \"" + FILE
+                    + "\" so that compaction and key deletion can continue. Delete keys, or free up disk space");
         }
         checkAfter(change == Change.GROWN ? STEP_MILLIS : CHECK_MILLIS);
     }

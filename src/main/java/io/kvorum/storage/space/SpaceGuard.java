@@ -59,7 +59,7 @@ public final class SpaceGuard {
                     FailureCode.DISK_FULL,
                     "Not enough disk space: " + usableBytes + " bytes are free, and the node must keep " + reserveBytes
                             + " bytes in reserve" + (addsValue ? "" : " (deletes may use half of the reserve)")
-                            + (pausing ? ". The disk was recently full, so writes are paused for up to 5 minutes" : "")
+                            + (pausing ? ". After the disk fills up, writes stay paused for up to 5 minutes" : "")
                             + ". Run \"kvorum usage\" to see what is using the space",
                     Map.of("usableBytes", usableBytes, "reserveBytes", reserveBytes));
         }

@@ -30,8 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied. Many writes have failed recently, and the node"
-                            + " cannot tell whether this was one of them");
+                    "The write may or may not have been applied. Too many writes have failed recently for the node"
+                            + " to track each outcome");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

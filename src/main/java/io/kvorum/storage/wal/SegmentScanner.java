@@ -97,7 +97,7 @@ public final class SegmentScanner implements AutoCloseable {
     /** Lines follow each other, so a block of the disk is missing that was written over the empty ones. */
     private void afterEmptyLines() {
         if (emptyFrom >= 0 && damage == null) {
-            damaged(emptyFrom, "there is an unwritten gap up to byte " + lines.offset());
+            damaged(emptyFrom, "data is missing up to byte " + lines.offset());
             skips.place(damage.toString());
         }
         emptyFrom = -1;
@@ -106,7 +106,7 @@ public final class SegmentScanner implements AutoCloseable {
     private void accept() {
         try {
             if (!lines.whole()) {
-                throw MalformedRecordException.content("a line is truncated or too long");
+                throw MalformedRecordException.content("a line is cut off or too long");
             }
             if (lines.offset() == 0) {
                 header(WalFormat.Header.parse(lines.line()));
@@ -193,7 +193,7 @@ public final class SegmentScanner implements AutoCloseable {
         if (!headerRead) {
             corrupt("the header had already been fsynced");
         } else if (commit.number() < damagedCommit) {
-            corrupt("a crash never puts commits out of order (see commit " + commit.number() + at + ")");
+            corrupt("a crash never reorders commits. The misplaced commit is" + at);
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
             corrupt("commit " + commit.number() + at + " shows that batch " + damagedCommit + " had been fsynced");
         } else if (commit.number() == damagedCommit && commit.strict()) {

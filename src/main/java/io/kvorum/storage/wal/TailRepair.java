@@ -53,7 +53,7 @@ public final class TailRepair {
         if (!last.headerRead()) {
             notices.add("Removed " + last.name() + " because the node went down while creating it ("
                     + last.damage().reason()
-                    + "). No acknowledged writes were lost, unless the disk corrupted the file afterwards");
+                    + "). No acknowledged writes were lost, unless the disk corrupted the file");
             disk.delete(last.name());
             Durable.syncDirectory(disk);
             return create(last.segment(), lastCommit);
@@ -99,12 +99,12 @@ public final class TailRepair {
                 ? "everything up to commit " + last.lastCommit()
                 : closing.records() + (closing.records() == 1 ? " record" : " records") + " of the incomplete batch";
         long damagedAt = last.damage().offset();
-        notices.add("Truncated an incomplete write from " + last.name() + " at byte " + last.goodEnd() + " ("
+        notices.add("Truncated " + last.name() + " at byte " + last.goodEnd() + " because of an incomplete write ("
                 + (damagedAt == last.goodEnd() ? "" : "at byte " + damagedAt + ", ")
-                + last.damage().reason() + "). Kept " + kept + " and removed the remaining "
+                + last.damage().reason() + "). Kept " + kept + " and removed the last "
                 + (file.size() - last.goodEnd()) + " bytes. "
                 + (settings.fsync() == FsyncPolicy.ALWAYS
-                        ? "No acknowledged writes were lost, unless the disk corrupted the file afterwards"
+                        ? "No acknowledged writes were lost, unless the disk corrupted the file"
                         : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
         file.truncate(last.goodEnd());
         // Before anything is written behind the cut: a crash must not bring the cut part back behind new bytes.

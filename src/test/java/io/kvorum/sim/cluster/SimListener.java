@@ -67,7 +67,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     @Override
     public void notice(String message) {
         log.accept(() -> node + ": " + message);
-        if (message.startsWith("Truncated an incomplete write")) {
+        if (message.startsWith("Truncated wal-")) {
             saw("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
             saw("unfinished segment removed");

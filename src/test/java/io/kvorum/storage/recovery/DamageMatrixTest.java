@@ -177,7 +177,7 @@ class DamageMatrixTest {
         coverage.requireAll(
                 "flips in the last segment",
                 "cuts of the last segment",
-                "came to: Truncated an incomplete write from",
+                "came to: Truncated",
                 "came to: Removed",
                 "came to: cut at the end of a batch, as if there never had been more");
     }

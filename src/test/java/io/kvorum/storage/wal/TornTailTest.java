@@ -278,7 +278,7 @@ class TornTailTest {
         Arrays.fill(wal, second, offsetOfLastBatch(wal), (byte) '\n');
         StorageException refusal = rig.restartWith(files, WAL, wal).refused();
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
-        assertThat(refusal).hasMessageContaining("at byte " + second).hasMessageContaining("an unwritten gap up to");
+        assertThat(refusal).hasMessageContaining("at byte " + second).hasMessageContaining("data is missing up to");
     }
 
     @Test

@@ -68,8 +68,8 @@ public final class Entry {
         }
         if (siblings.size() > 1) {
             throw new IllegalStateException("The key has " + siblings.size()
-                    + " siblings (conflicting values); merge getEntry(key).siblings(), and write the result back"
-                    + " with the entry's context()");
+                    + " siblings (conflicting values). Read them with getEntry(key).siblings(), merge them, and write"
+                    + " the result with the entry's context()");
         }
         return siblings.get(0);
     }

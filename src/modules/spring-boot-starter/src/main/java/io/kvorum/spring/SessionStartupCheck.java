@@ -61,10 +61,9 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                 context.getBeansOfType(ConfigurableSessionRepository.class).values()) {
             if (!repository.isEncrypting()) {
                 LOG.warn("Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
-                        + " hijack them. Generate a secret with \"openssl rand -base64 32\" and set"
-                        + " kvorum.session.secret to it. If you declare your own repository, call setSecrets() instead."
-                        + " For a rolling update, set kvorum.session.secret to \"none,<secret>\" on all servers first,"
-                        + " then to \"<secret>\"");
+                        + " hijack them. Set kvorum.session.secret to the output of \"openssl rand -base64 32\"."
+                        + " For a custom repository, pass the secret to setSecrets(). To enable encryption without"
+                        + " downtime, deploy \"none,<secret>\" to all servers, then \"<secret>\"");
             }
         }
     }
@@ -95,8 +94,8 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                     + " @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
-                .orElse("Kvorum can store sessions only for a servlet or WebFlux application that has no other"
-                        + " session store and no custom webSessionManager bean");
+                .orElse("Kvorum sessions require a servlet or WebFlux application. Remove any other session store or"
+                        + " custom webSessionManager bean");
     }
 
     static List<String> beans(ApplicationContext context, String... types) {

@@ -190,8 +190,8 @@ final class CacheKeys {
             return ((Date) key).toInstant().toString();
         } else if (!HAS_TO_STRING.get(key.getClass())) {
             throw new IllegalArgumentException(
-                    key.getClass().getName() + " cannot be part of a cache key, because it does not override"
-                            + " toString(). Override toString(), make the class a record, or specify the key, as in"
+                    key.getClass().getName() + " does not override toString(), which cache keys require."
+                            + " Override it, make the class a record, or specify the key, as in"
                             + " @Cacheable(key = \"#order.id\")");
         }
         return key.toString();

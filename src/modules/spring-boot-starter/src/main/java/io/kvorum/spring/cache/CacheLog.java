@@ -22,9 +22,9 @@ final class CacheLog {
     }
 
     /** Counts a value that is not cached, and warns of it. */
-    void skipped(String reason, Throwable cause) {
+    void skipped(String problem, Throwable cause) {
         skips.increment();
-        warn("a value was not cached, because " + reason, cause);
+        warn(problem, cause);
     }
 
     synchronized void warn(String problem, Throwable cause) {
@@ -33,7 +33,7 @@ final class CacheLog {
         if (last == null || now - last >= PAUSE_NANOS) {
             lastWarned.put(problem, now);
             LOG.warn(
-                    "In the cache \"{}\", {}. Cause: {}",
+                    "The cache \"{}\" {}. Cause: {}",
                     cacheName,
                     problem,
                     Futures.cause(cause).toString().replaceAll("\\p{Cc}", " "));

@@ -183,11 +183,11 @@ final class CacheStore {
                 .exceptionallyCompose(failure -> {
                     String code = code(failure);
                     if (code.endsWith("too_large")) {
-                        log.skipped("it exceeds the cluster's value size limit (limits.valueBytes)", failure);
+                        log.skipped("skipped an oversized value", failure);
                     } else if (code.equals(QUOTA_EXCEEDED)) {
-                        log.skipped("a storage quota was exceeded", failure);
+                        log.skipped("skipped a value because of a storage quota", failure);
                     } else if (NO_ROOM.contains(code)) {
-                        log.skipped("the nodes are out of space", failure);
+                        log.skipped("could not store a value", failure);
                     } else {
                         return CompletableFuture.failedStage(failure);
                     }

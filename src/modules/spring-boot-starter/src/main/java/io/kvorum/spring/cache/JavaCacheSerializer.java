@@ -69,7 +69,7 @@ final class JavaCacheSerializer implements CacheSerializer {
     public Object deserialize(String cacheName, byte[] bytes) throws IOException {
         Read read = read(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length));
         if (read.fingerprint() != ByteBuffer.wrap(bytes).getLong()) {
-            throw new InvalidClassException("the fields of a class have changed since the entry was cached");
+            throw new InvalidClassException("the entry was cached with a different version of its classes");
         }
         return read.value();
     }

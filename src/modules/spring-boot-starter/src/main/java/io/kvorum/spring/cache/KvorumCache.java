@@ -87,7 +87,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         try {
             return Optional.of(CacheKeys.of(key));
         } catch (IllegalArgumentException e) {
-            log.skipped("its key cannot be stored", e);
+            log.skipped("skipped a value with an unusable key", e);
             return Optional.empty();
         }
     }
@@ -225,7 +225,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
     private void finish(CompletionStage<Void> write) {
         if (HAS_REACTOR && Schedulers.isInNonBlockingThread()) {
             write.exceptionally(failure -> {
-                log.warn("a write failed, so a stale entry may remain until it expires", failure);
+                log.warn("failed to write, so a stale entry may remain until it expires", failure);
                 return null;
             });
         } else {
@@ -239,7 +239,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         try {
             return Optional.of(encode(storeValue));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            log.skipped("it cannot be serialized", e.getCause() instanceof IOException reason ? reason : e);
+            log.skipped("failed to serialize a value", e.getCause() instanceof IOException reason ? reason : e);
             return Optional.empty();
         }
     }
@@ -270,7 +270,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
             }
             return Optional.of(serializer.deserialize(name, Arrays.copyOfRange(bytes, 1, bytes.length)));
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
-            log.warn("an entry cannot be read and is treated as a miss", e);
+            log.warn("treated an unreadable entry as a miss", e);
             return Optional.empty();
         }
     }

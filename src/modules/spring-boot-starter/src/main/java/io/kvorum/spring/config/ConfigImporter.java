@@ -3,6 +3,7 @@ package io.kvorum.spring.config;
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.KvorumBuilder;
 import io.kvorum.api.KvorumException;
+import io.kvorum.api.UnavailableException;
 import io.kvorum.spring.ClientProperties;
 import java.util.List;
 import java.util.Map;
@@ -68,14 +69,16 @@ final class ConfigImporter implements ApplicationListener<SpringApplicationEvent
             if (!ImportedProperties.areEmpty(read)) {
                 return read;
             }
-            problem = "No keys were found under " + String.join(" or ", names);
+            problem = "No keys were found under \"" + String.join("\" or \"", names) + "\"";
+        } catch (UnavailableException e) {
+            problem = e.getMessage() + ". Check kvorum.endpoints";
         } catch (KvorumException e) {
             problem = e.getMessage() + ". Check kvorum.endpoints, and make sure that the account has permission"
                     + " to read " + String.join(" and ", names);
         }
         if (!location.isOptional()) {
             throw new IllegalStateException(location + " cannot be imported. " + problem
-                    + ". To start without this import, change it to \"optional:" + location + "\"");
+                    + ". To make the import optional, use \"optional:" + location + "\"");
         }
         log.warn("Starting without the import \"" + location + "\". " + problem);
         return List.of();

@@ -47,9 +47,9 @@ final class ConfigLocations implements ConfigDataLocationResolver<ConfigResource
     private static String folder(ConfigDataLocation location) {
         String folder = location.getNonPrefixedValue(SCHEME).replaceFirst("/$", "");
         if (folder.isBlank() || folder.startsWith("//") || folder.contains(";")) {
-            throw new IllegalArgumentException("An import from Kvorum must name one key prefix, as in"
-                    + " spring.config.import=kvorum:config/shop/. Separate several imports with"
-                    + " commas, and set the node addresses in kvorum.endpoints");
+            throw new IllegalArgumentException("Invalid Kvorum import in spring.config.import:"
+                    + " expected a single key prefix, such as kvorum:config/shop/. Separate multiple imports with"
+                    + " commas. Node addresses belong in kvorum.endpoints");
         }
         return folder;
     }

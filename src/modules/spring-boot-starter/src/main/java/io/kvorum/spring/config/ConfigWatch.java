@@ -88,7 +88,7 @@ final class ConfigWatch implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             if (!thread.isShutdown() && failing.add(resource)) {
-                LOG.warn("Cannot watch {} for configuration changes (will retry). {}", resource, e.getMessage());
+                LOG.warn("Cannot watch the configuration prefix {} (will retry). {}", resource.prefix, e.getMessage());
             }
         }
     }

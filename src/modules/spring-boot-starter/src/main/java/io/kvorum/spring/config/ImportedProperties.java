@@ -99,9 +99,8 @@ final class ImportedProperties extends MapPropertySource {
             Page page = kv.list(ListOptions.prefix(resource.prefix).values().after(after));
             Assert.state(
                     !page.isPartial(),
-                    () -> resource + " cannot be imported: the account lacks permission to read some keys under this"
-                            + " prefix. Grant it the permission read:"
-                            + resource.prefix);
+                    () -> resource + " cannot be imported: permission denied for some keys. Grant read:"
+                            + resource.prefix + " to the account");
             entries.addAll(page.entries());
             after = page.next().orElse(null);
         } while (after != null);

@@ -169,8 +169,8 @@ final class AllowedClasses {
         if (missing.size() == 1) {
             refusals.add("the class " + missing.get(0) + " is not allowed. Add it, or its package, to " + property);
         } else if (!missing.isEmpty()) {
-            refusals.add("the classes " + String.join(", ", missing)
-                    + " are not allowed. Add them, or their packages, to " + property);
+            refusals.add(missing.size() + " classes are not allowed (" + String.join(", ", missing)
+                    + "). Add them, or their packages, to " + property);
         }
         for (String name : byForbidden.get(true)) {
             refusals.add("the class " + name

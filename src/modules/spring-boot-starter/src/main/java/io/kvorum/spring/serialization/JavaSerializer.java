@@ -52,7 +52,7 @@ public final class JavaSerializer {
             if (!out.notSerializable.isEmpty()) {
                 refusals.add(String.join(", ", out.notSerializable)
                         + (out.notSerializable.size() == 1 ? " does" : " do")
-                        + " not implement java.io.Serializable. Stored classes must also be listed in " + property);
+                        + " not implement java.io.Serializable. Also make sure to list your classes in " + property);
             }
             if (!refusals.isEmpty()) {
                 throw new InvalidClassException(String.join("; ", refusals));

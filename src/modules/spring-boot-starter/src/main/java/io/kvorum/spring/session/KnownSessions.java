@@ -64,7 +64,7 @@ final class KnownSessions {
         SessionData data = session.data();
         boolean fits = attributeBytes + weight(data) <= maxAttributeBytes;
         if (!fits) {
-            warnOnce("Some session events will omit attributes");
+            warnOnce("Some events will omit session attributes");
         }
         SessionData kept = new SessionData(
                 data.created(), data.accessed(), data.timeout(), fits ? data.attributes() : Map.of(), Optional.empty());
@@ -120,7 +120,7 @@ final class KnownSessions {
     private void warnOnce(String consequence) {
         if (warnings.add(consequence)) {
             LOG.warn(
-                    "{}, because kvorum.session.events.max-memory is too low for more than {} sessions. Increase it",
+                    "{}. The memory limit was reached at {} sessions. Increase kvorum.session.events.max-memory",
                     consequence,
                     sessions.size());
         }

@@ -152,7 +152,7 @@ final class PrincipalIndex {
     private static CompletionStage<Void> bestEffort(CompletionStage<?> cleanup) {
         return cleanup.handle((result, failure) -> {
             if (failure != null) {
-                LOG.debug("Failed to delete an unused session index key", failure);
+                LOG.debug("Failed to delete an unused key from the session index", failure);
             }
             return null;
         });

@@ -73,7 +73,8 @@ final class SessionAttributes {
         if (value != null && name.startsWith(DESTRUCTION_CALLBACK)) {
             if (!WARNED_OF_CALLBACK.getAndSet(true)) {
                 LOG.warn(
-                        "Spring Session does not call the destroy methods of session beans, such as {}. Listen for SessionDestroyedEvent instead",
+                        "Session-scoped beans such as {} get no destroy callbacks with Spring Session."
+                                + " Listen for SessionDestroyedEvent instead",
                         name.substring(DESTRUCTION_CALLBACK.length()));
             }
             return;

@@ -48,22 +48,21 @@ final class SessionCipher {
             // A secret from a file often ends with a newline.
             String text = texts.get(i).strip();
             if (!text.equals(NONE)) {
-                secrets.add(parse(text, i + 1));
+                secrets.add(parse(text, i + 1, texts.size()));
             }
         }
         this.encrypts = !texts.isEmpty() && !texts.get(0).strip().equals(NONE);
     }
 
-    private static SecretKeySpec parse(String text, int position) {
-        String which = "Secret " + position + " in kvorum.session.secret ";
+    private static SecretKeySpec parse(String text, int position, int count) {
+        String which = (count == 1 ? "" : "Secret " + position + " of " + count + " in ") + "kvorum.session.secret ";
         // Spring Boot binds an unresolved placeholder as it is, and its name would make a guessable secret.
         Assert.isTrue(
-                !text.contains("${"),
-                which + "has an unresolved placeholder. Define the variable that the" + " placeholder refers to");
+                !text.contains("${"), which + "has an unresolved placeholder. Define the variable it refers to");
         Assert.isTrue(
                 text.length() >= MIN_SECRET_LENGTH,
-                which + "must have at least " + MIN_SECRET_LENGTH
-                        + " characters. Generate a secret with \"openssl rand -base64 32\"");
+                which + "must be at least " + MIN_SECRET_LENGTH
+                        + " characters long. Generate a secret with \"openssl rand -base64 32\"");
         return new SecretKeySpec(text.getBytes(UTF_8), HMAC);
     }
 

@@ -64,24 +64,21 @@ public final class SessionEvents implements AutoCloseable {
     private void onFailure(Throwable failure) {
         if (Retries.isOutage(failure)) {
             if (!warned) {
-                LOG.warn(
-                        "Events for expired sessions and for changes made on other servers are delayed until"
-                                + " the cluster is available again. Cause: {}",
-                        failure.getMessage());
+                LOG.warn("Some session events are delayed until the cluster recovers. {}", failure.getMessage());
             }
             warned = true;
             reopenAfter(SECONDS_AFTER_OUTAGE);
         } else if (failure instanceof KvorumException) {
             LOG.error(
-                    "Events for expired sessions and for changes made on other servers are not being published,"
-                            + " because the cluster rejected the watch on the session keys. Fix the cause, or set"
-                            + " kvorum.session.events.enabled=false. Cause: {}",
+                    "Cannot watch the session key prefix. {}. Until this is fixed, no events are published when"
+                            + " sessions expire or change on other servers. To turn events off, set"
+                            + " kvorum.session.events.enabled=false",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);
         } else {
             LOG.error(
-                    "The session watch failed. Events for expired sessions and for changes made on other servers"
-                            + " will no longer be published",
+                    "Stopped watching Kvorum for session changes. No more events will be published when sessions"
+                            + " expire or change on other servers",
                     failure);
         }
     }

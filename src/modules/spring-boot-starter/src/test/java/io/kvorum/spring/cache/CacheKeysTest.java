@@ -56,7 +56,7 @@ class CacheKeysTest {
     @Test
     void key_without_a_text_of_its_own_is_refused() {
         assertThatThrownBy(() -> CacheKeys.of(new SimpleKey(1, new Object())))
-                .hasMessageContaining("java.lang.Object cannot be part of a cache key");
+                .hasMessageContaining("java.lang.Object does not override toString()");
     }
 
     @Test

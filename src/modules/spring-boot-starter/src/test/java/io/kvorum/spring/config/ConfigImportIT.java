@@ -159,8 +159,8 @@ class ConfigImportIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            kvorum:absent/          | a=b                        | No keys were found under absent/.
-            kvorum:                 | a=b                        | must name one key prefix
+            kvorum:absent/          | a=b                        | No keys were found under "absent/".
+            kvorum:                 | a=b                        | expected a single key prefix
             kvorum:twice/           | a=b                        | another key maps to the same property
             kvorum:bytes/           | a=b                        | The key bytes/a cannot be imported
             kvorum:late/            | a=b                        | profiles and imports are resolved

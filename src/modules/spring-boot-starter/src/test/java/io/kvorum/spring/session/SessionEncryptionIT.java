@@ -152,7 +152,7 @@ class SessionEncryptionIT {
     @ValueSource(strings = {"hunter2", "${A_VARIABLE_WITH_A_LONG_NAME_THAT_IS_NOT_SET}"})
     void guessable_secret_is_refused_without_being_printed(String secret) {
         assertThatThrownBy(() -> server(NEW, secret))
-                .hasMessageStartingWith("Secret 2 in kvorum.session.secret")
+                .hasMessageStartingWith("Secret 2 of 2 in kvorum.session.secret")
                 .hasMessageNotContaining(secret);
     }
 }
