@@ -103,7 +103,7 @@ public final class RestoreCommand extends ClientCommand {
             long unused = backup.verify();
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
-                        "Nothing was written, because the backup is partial", ". Use --partial to restore it anyway");
+                        "Nothing was restored because the backup is partial", ". Use --partial to restore anyway");
             }
         }
     }

@@ -158,7 +158,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            change(client -> client.leave(id), id + " may be stopped");
+            change(client -> client.leave(id), "you can now stop " + id);
         }
     }
 

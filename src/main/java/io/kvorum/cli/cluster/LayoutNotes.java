@@ -62,10 +62,7 @@ final class LayoutNotes {
     }
 
     private static String subject(List<String> requests) {
-        int last = requests.size() - 1;
-        String all = last == 0
-                ? requests.get(0)
-                : String.join(", ", requests.subList(0, last)) + " and " + requests.get(last);
+        String all = LayoutText.listed(requests);
         return Character.toUpperCase(all.charAt(0)) + all.substring(1);
     }
 }

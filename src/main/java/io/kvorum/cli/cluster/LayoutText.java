@@ -28,6 +28,12 @@ final class LayoutText {
                 + (members == 1 ? " member" : " members");
     }
 
+    /** For example {@code a, b and c}. There is at least one item. */
+    static String listed(List<String> items) {
+        int last = items.size() - 1;
+        return (last == 0 ? "" : String.join(", ", items.subList(0, last)) + " and ") + items.get(last);
+    }
+
     static String quorum(JsonObject layout) {
         return "n=" + layout.getInteger("n") + " w=" + layout.getInteger("w") + " r=" + layout.getInteger("r");
     }
@@ -37,7 +43,7 @@ final class LayoutText {
             return unchanged(plan.getJsonObject("to"));
         }
         boolean hasTables = objects(plan, "nodes").stream().anyMatch(node -> node.containsKey("tablePeakBytes"));
-        Table table = new Table("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
+        Table table = new Table("ID", "KEYS-NOW", "KEYS-AFTER", hasTables ? "SIZE-NOW" : "MEMORY-NOW", "PEAK", "LIMIT");
         for (JsonObject node : objects(plan, "nodes")) {
             String store = node.containsKey("tablePeakBytes") ? "table" : "memory";
             table.row(

@@ -136,8 +136,8 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but the request to check its progress on " + member.getString("id")
-                                + " failed. " + failure.detail());
+                        "The change was made, but " + member.getString("id") + " could not be asked for its progress. "
+                                + failure.detail());
             }
         }
     }

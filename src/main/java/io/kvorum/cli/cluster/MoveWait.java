@@ -33,7 +33,7 @@ final class MoveWait {
         waiting.untilSettled(
                 members(view, "present"),
                 "the layout is " + LayoutText.layout(view.getJsonObject("present"))
-                        + (leaving.isEmpty() ? "" : "; " + String.join(", ", leaving) + " may be stopped"));
+                        + (leaving.isEmpty() ? "" : ". You can now stop " + LayoutText.listed(leaving)));
     }
 
     private MemberCalls members(JsonObject answer, String layout) {
@@ -65,7 +65,7 @@ final class MoveWait {
                     ? "The nodes have not seen the change yet, or are not responding"
                     : detail(newest.getValue());
             if (waiting.isOver()) {
-                throw waiting.overdue("The layout change is still in progress. " + now);
+                throw waiting.overdue("The change was accepted and will continue. " + now);
             }
             String summary = state == State.WANTED && newest.getValue().getValue("next") != null
                     ? summary(members.client(newest.getKey()))

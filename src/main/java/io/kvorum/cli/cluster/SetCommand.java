@@ -31,9 +31,9 @@ import picocli.CommandLine.Option;
         name = "set",
         description = {
             "Change N, W, R, zones or members without downtime.",
-            "The nodes copy keys to their new replicas, then switch to the new layout. The command is safe"
+            "Keys are copied to their new replicas before the layout switches. The command is safe"
                     + " to repeat. All nodes must be up, and new nodes must be started with --join."
-                    + " With --wait, the command retries until they are ready."
+                    + " With --wait, the command retries until all nodes are ready."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -87,9 +87,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the deployed nodes as comma-separated id=host:port entries. If --keep includes"
-                    + " all of them, the command exits without contacting the cluster. A missing file counts as"
-                    + " empty, but its directory must exist.")
+            description = "For deployment scripts: do nothing if --keep includes every node listed in FILE"
+                    + " (id=host:port,...). Also does nothing if FILE is missing from an existing directory.")
     private String peersFile;
 
     @Option(
@@ -138,7 +137,7 @@ public final class SetCommand extends ClientCommand {
                             RawClient.http(session.vertx(), servers).cancelMove()));
             show(
                     view,
-                    "Cancelled any pending layout change. Current layout: "
+                    "If a layout change was in progress, it has been cancelled. Current layout: "
                             + LayoutText.layout(view.getJsonObject("present")) + ".");
             return;
         }
@@ -169,7 +168,7 @@ public final class SetCommand extends ClientCommand {
             throw usage("Specify --members or --keep, not both");
         }
         if (peersFile != null && (keep == null || Stream.of(n, w, r, zones).anyMatch(Objects::nonNull))) {
-            throw usage("--peers-file requires --keep and cannot be combined with other changes");
+            throw usage("--peers-file requires --keep and cannot be combined with --n, --w, --r or --zones");
         }
         if (dryRun && wait.isWanted()) {
             throw usage("--dry-run cannot be combined with --wait");

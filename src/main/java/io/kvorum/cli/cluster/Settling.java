@@ -21,7 +21,7 @@ final class Settling {
         STARTING("is starting"),
         UNAWARE("has not seen the change yet"),
         RECEIVING("is receiving keys"),
-        ELECTING("is updating its list of Paxos voters"),
+        ELECTING("is updating the list of nodes that vote on conditional writes"),
         DONE("");
 
         private final String words;
@@ -118,7 +118,7 @@ final class Settling {
     public String toString() {
         return behind.entrySet().stream()
                 .map(member -> member.getKey() + " " + member.getValue().words + keys(member.getKey()))
-                .collect(Collectors.joining(", "));
+                .collect(Collectors.joining("; "));
     }
 
     private String keys(String id) {

@@ -131,8 +131,8 @@ public final class StatusCommand extends ClientCommand {
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         return silence != null && silence.contains("set the clocks")
-                ? "The clock is so far off that the node you queried cannot communicate with "
-                        + node.getString("id") + "."
+                ? "The node cannot communicate with the node you queried because their clocks differ too much."
+                        + " Synchronize the clocks (check NTP)."
                 : node.getJsonObject("clock", new JsonObject()).getString("detail");
     }
 
@@ -148,7 +148,7 @@ public final class StatusCommand extends ClientCommand {
         }
         StringBuilder lines = new StringBuilder();
         byReason.forEach((reason, ids) ->
-                lines.append("%n%nConditional writes are blocked on %s. %s".formatted(String.join(", ", ids), reason)));
+                lines.append("%n%nConditional writes are blocked on %s. %s".formatted(LayoutText.listed(ids), reason)));
         return lines.toString();
     }
 
@@ -163,11 +163,11 @@ public final class StatusCommand extends ClientCommand {
             }
         }
         String groups = byDigest.entrySet().stream()
-                .map(group -> group.getKey() + " on " + String.join(", ", group.getValue()))
-                .collect(Collectors.joining("; "));
+                .map(group -> group.getKey() + " on " + LayoutText.listed(group.getValue()))
+                .collect(Collectors.joining(", and "));
         return byDigest.size() < 2
                 ? ""
-                : ("%n%nAccount settings differ between nodes (digests: %s). Give all nodes the same"
+                : ("%n%nAccount settings differ between nodes: their checksum is %s. Give all nodes the same"
                                 + " access.accountsFile and jwt settings.")
                         .formatted(groups);
     }

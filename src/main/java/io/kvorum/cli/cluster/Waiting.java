@@ -43,7 +43,8 @@ final class Waiting implements AutoCloseable {
             }
             members.requireAccess(now::isSilent);
             if (isOver()) {
-                throw overdue("The change was made, but it is not yet safe to continue: " + now);
+                throw overdue("The change is still being applied: " + now
+                        + ". Do not stop a node or make another change yet");
             }
             pause("waiting: " + now, now.differsFrom(before));
             before = now;

@@ -27,11 +27,19 @@ public final class CliException extends RuntimeException {
 
     /** The same, with a remedy that is appended as it is. */
     public static CliException incomplete(String what, String remedy) {
+        return withGaps(what + ". Too few replicas responded when it was created", remedy);
+    }
+
+    /** The same for a list that has just been printed. */
+    public static CliException incompleteList() {
+        return withGaps("The list is partial because too few replicas responded", "");
+    }
+
+    private static CliException withGaps(String cause, String remedy) {
         return new CliException(
                 Exit.NOT_FOUND,
                 "incomplete",
-                what + ". Too few replicas responded when it was created. Some keys may be missing or stale, and"
-                        + " deleted keys may be included" + remedy);
+                cause + ". Some keys may be missing or stale, and deleted keys may be included" + remedy);
     }
 
     public int exitStatus() {

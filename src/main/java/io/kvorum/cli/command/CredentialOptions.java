@@ -30,8 +30,8 @@ public final class CredentialOptions {
     @Option(
             names = "--cert-key",
             paramLabel = "FILE",
-            description = "PEM file with the client's private key (env KVORUM_KEY). As in curl, --key is an alias for"
-                    + " --cert-key when --cert is given.")
+            description = "PEM file with the client's private key (env KVORUM_KEY). When --cert is given, --key"
+                    + " is an alias for --cert-key.")
     private String key;
 
     @Option(
@@ -69,7 +69,7 @@ public final class CredentialOptions {
         NamedFile ownKey = file(console, "--key (--cert-key)", key, "KVORUM_KEY", true);
         if ((own == null) != (ownKey == null)) {
             throw new IllegalArgumentException(
-                    "A client certificate needs both --cert and --key, or KVORUM_CERT and KVORUM_KEY");
+                    "A client certificate needs both --cert and --cert-key (or KVORUM_CERT and KVORUM_KEY)");
         }
         KvClientOptions trusting = trusted == null ? options : options.authorities(trusted.path());
         return withToken(own == null ? trusting : trusting.certificate(own.path(), ownKey.path()), console);

@@ -25,8 +25,8 @@ public final class DurationOption {
         long millis = DurationText.millis(text, bare)
                 .orElseThrow(() -> new ParameterException(
                         command,
-                        option + " must be " + DurationText.EXAMPLES + ", or a number of "
-                                + bare.name().toLowerCase(Locale.ROOT) + got));
+                        option + " must be a number of " + bare.name().toLowerCase(Locale.ROOT) + " or "
+                                + DurationText.EXAMPLES + got));
         if (millis > LONGEST.toMillis()) {
             throw new ParameterException(command, option + " must be at most " + LONGEST.toDays() + "d" + got);
         }

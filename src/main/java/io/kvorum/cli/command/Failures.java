@@ -27,7 +27,7 @@ public final class Failures {
         if (Slips.passesSecret(args)) {
             // The parser's own message would repeat the secret.
             console.error(
-                    "Unknown option. Secrets cannot be passed on the command line, where other users could see them. "
+                    "Secrets cannot be passed as options, because other users can see the command line. "
                             + CredentialOptions.HOW_TO_PASS,
                     "usage");
             return Exit.USAGE;
@@ -59,7 +59,7 @@ public final class Failures {
     private static String withRemedy(KvClientException failure) {
         String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
         if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
-            return sentence + "To send a token with this command, use --token-file FILE or set "
+            return sentence + "On the command line, use --token-file FILE or set "
                     + CredentialOptions.TOKEN_VARIABLE;
         }
         return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())

@@ -104,8 +104,8 @@ public final class FileReplacement implements AutoCloseable {
             } catch (FileAlreadyExistsException taken) {
                 if (pauses == 0) {
                     throw new IOException(
-                            "the file is locked by another command. If no other command is running, remove the stale"
-                                    + " lock file " + next,
+                            "the file is locked. If no other kvorum command is running, remove the stale lock file "
+                                    + next,
                             taken);
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());

@@ -31,8 +31,8 @@ public final class Target {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "Timeout for the whole request, including failover, such as 2s or 1m30s. A plain number"
-                    + " means milliseconds (default 5s).")
+            description = "Timeout for the whole request, including failover (default 5s). Give a duration such as"
+                    + " 1m30s, or a number of milliseconds.")
     private String timeout;
 
     @Option(

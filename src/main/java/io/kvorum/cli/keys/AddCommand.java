@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
             "0:the amount was added",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:the result would violate --min or --max or overflow a 64-bit integer, the current value is not an"
-                    + " integer, or the cluster does not support this command",
+            "4:the result is out of range (--min, --max or 64 bits), the current value is not an integer,"
+                    + " or the cluster does not support this command",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
@@ -58,7 +58,7 @@ public final class AddCommand extends ClientCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "TTL to set if this command creates the key, such as 90s, 1h30m, 7d or PT30M.")
+            description = "TTL, such as 90s, 1h30m, 7d or PT30M. Applies only to a new key.")
     private String ttl;
 
     @Option(names = "--w", paramLabel = "W", description = "Write quorum: a number, \"one\", \"quorum\" or \"all\".")

@@ -28,13 +28,13 @@ import picocli.CommandLine.Spec;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the key does not exist",
-            "4:the key has siblings (conflicting values), the key did not change before --wait timed out, or the"
-                    + " cluster does not support linearizable reads or --wait",
+            "4:the key has siblings (conflicting values), --wait timed out, or the cluster does not support this kind"
+                    + " of read",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
             "%nFormats:",
-            "  text  (default) the value, plus a trailing newline unless it is binary",
+            "  text  (default) the value; non-binary values get a trailing newline",
             "  raw   the value's exact bytes",
             "  json  the full response: value, clock, timestamp, context, replicas, etag",
             "  etag  the value's ETag, for --if-match",

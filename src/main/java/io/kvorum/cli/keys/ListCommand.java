@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the list may be incomplete because too few replicas responded (only with --partial)",
-            "4:a node runs an older version that cannot list keys, or does not support --delimiter or --partial",
+            "4:a node runs a version that is too old for this command or its options",
             "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {
@@ -49,7 +49,10 @@ public final class ListCommand extends ClientCommand {
     @Option(names = "--values", description = "Print the values as well.")
     private boolean values;
 
-    @Option(names = "--delimiter", paramLabel = "TEXT", description = "Group keys by this delimiter, like directories.")
+    @Option(
+            names = "--delimiter",
+            paramLabel = "TEXT",
+            description = "Print keys that share a prefix ending in TEXT as one entry.")
     private String delimiter;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to print.")
@@ -111,7 +114,7 @@ public final class ListCommand extends ClientCommand {
             print(printer.end(next, incomplete));
         });
         if (incomplete) {
-            throw CliException.incomplete("The list is partial");
+            throw CliException.incompleteList();
         }
         if (!foundKeys && after == null && from == null) {
             Slips.patternHint(prefix).ifPresent(console()::tell);

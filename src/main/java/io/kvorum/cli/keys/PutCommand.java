@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {
-            "%nWithout --type, valid UTF-8 is stored as text and anything else as application/octet-stream.",
+            "%nWithout --type, valid UTF-8 is stored as text. Other values are stored as application/octet-stream.",
             "%nExamples:",
             "  kvorum put hello world",
             "  echo -n world | kvorum put hello -",

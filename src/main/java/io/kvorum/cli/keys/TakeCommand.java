@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "%nFormats:",
-            "  text  (default) the value, plus a trailing newline unless it is binary",
+            "  text  (default) the value; non-binary values get a trailing newline",
             "  raw   the value's exact bytes",
             "  json  the full response",
             "%nExamples:",

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes cover live keys and their values, not counting replication. Quota usage is for the responding"
-                    + " node only, and also includes metadata, tombstones and expired values.",
+            "%nSizes count one copy of each live key and value. Quota usage is measured on the responding"
+                    + " node and includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",
@@ -54,7 +54,7 @@ public final class UsageCommand extends ClientCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Separator used to group keys by prefix, like directories (default: both \"/\" and \":\").")
+            description = "Separator that ends a prefix (default: both \"/\" and \":\").")
     private String delimiter;
 
     @Option(names = "--top", paramLabel = "N", description = "Show the N largest prefixes and keys (default 10).")

@@ -95,8 +95,8 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--at-least",
             paramLabel = "TIME",
-            description = "Keep the lock for at least this long, even if the command exits sooner or fails. \"kvorum"
-                    + " lock\" still returns as soon as the command exits.")
+            description = "Keep the lock for at least this long. If the command exits or fails sooner, \"kvorum"
+                    + " lock\" returns and the lock expires later.")
     private String atLeast;
 
     @Option(
@@ -113,8 +113,7 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--kill-after",
             paramLabel = "TIME",
-            description = "How long the command has to exit after a termination signal before it is killed with"
-                    + " SIGKILL (default 10s).")
+            description = "Delay between the termination signal and SIGKILL (default 10s).")
     private String killAfter = "10s";
 
     @Option(

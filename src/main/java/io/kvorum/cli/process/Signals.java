@@ -73,7 +73,7 @@ public final class Signals {
         try {
             install(signal, handler);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot restore the previous " + signal + " handler", e);
+            throw new IllegalStateException("Cannot remove kvorum's " + signal + " handler", e);
         }
     }
 

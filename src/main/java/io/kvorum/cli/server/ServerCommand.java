@@ -22,12 +22,12 @@ import picocli.CommandLine.Spec;
             "1:the node failed or could not start, and requires manual intervention",
             "2:invalid usage or configuration",
             "3:the node ran out of memory",
-            "5:the node could not start because its port or data directory is in use, its disk is full, or the"
-                    + " cluster is unreachable; a retry may succeed"
+            "5:the node could not start, but a retry may succeed (port in use, data directory locked, disk full"
+                    + " or cluster unreachable)"
         },
         footer = {
-            "%nFlags override environment variables (KVORUM_NODE_ID, KVORUM_HTTP_PORT, ...), which"
-                    + " override the --conf file, which overrides the defaults.",
+            "%nPrecedence, highest first: flags, environment variables (such as KVORUM_NODE_ID),"
+                    + " the --conf file, and defaults.",
             "%nExamples:",
             "  kvorum server",
             "  kvorum server --id node1 --addr :8080 --data-dir kv-data \\",

@@ -251,7 +251,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
 
         assertThat(run("cluster", "status").succeeded().out())
-                .contains("Warning for node-two: The clock is so far off");
+                .contains("Warning for node-two: The node cannot communicate", "their clocks differ too much");
     }
 
     @Test
@@ -262,7 +262,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
-                .endsWith("Conditional writes are blocked on node1, node-two. Start node3");
+                .endsWith("Conditional writes are blocked on node1 and node-two. Start node3");
     }
 
     @Test
@@ -275,7 +275,8 @@ class ClusterCommandsTest extends CliTest {
         status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").out())
-                .contains("Account settings differ between nodes (digests: 0a1b on" + " node1; none on node-two).");
+                .contains(
+                        "Account settings differ between nodes: their checksum is 0a1b on node1, and none on node-two.");
     }
 
     @Test

@@ -66,7 +66,7 @@ class GrowingCommandsTest extends CliTest {
             Outcome shrunk =
                     run(third, "cluster", "set", "--n", "2", "--keep", "node1,node2,node9", "--wait-seconds", "30");
             assertThat(shrunk.err())
-                    .endsWith("the layout is n=2 w=2 r=2, zones off, 2 members; node3 may be stopped\n");
+                    .endsWith("the layout is n=2 w=2 r=2, zones off, 2 members. You can now stop node3\n");
             assertThat(shrunk.exit()).isZero();
 
             Outcome grown =

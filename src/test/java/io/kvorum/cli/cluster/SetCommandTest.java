@@ -59,8 +59,8 @@ class SetCommandTest extends CliTest {
                         "From n=1 w=1 r=1, zones off, 2 members",
                         "to   n=2 w=2 r=2, zones off, 1 member",
                         "",
-                        "ID  HOLDS  WILL-HOLD  MEMORY  PEAK    LIMIT",
-                        "a   50.0%  100.0%     1.0KiB  2.0KiB  4.0KiB",
+                        "ID  KEYS-NOW  KEYS-AFTER  MEMORY-NOW  PEAK    LIMIT",
+                        "a   50.0%     100.0%      1.0KiB      2.0KiB  4.0KiB",
                         "",
                         "50.0% of the new layout's data must be copied.");
         assertThat(node.lastRequest())
@@ -153,7 +153,7 @@ class SetCommandTest extends CliTest {
 
         Outcome outcome = run("cluster", "set", "--n", "2", "--members", "a", "--wait");
 
-        assertThat(outcome.err()).endsWith("the layout is n=2 w=2 r=2, zones off, 1 member; b may be stopped\n");
+        assertThat(outcome.err()).endsWith("the layout is n=2 w=2 r=2, zones off, 1 member. You can now stop b\n");
         assertThat(outcome.exit()).isZero();
     }
 
@@ -188,7 +188,7 @@ class SetCommandTest extends CliTest {
         Outcome outcome = run("cluster", "set", "--n", "2", "--wait-seconds", "1");
 
         assertThat(outcome.err())
-                .endsWith("after 1 s. The layout change is still in progress. The switch waits for a"
+                .endsWith("after 1 s. The change was accepted and will continue. The switch waits for a"
                         + " (still_waiting)\n");
         assertThat(outcome.exit()).isEqualTo(5);
     }

@@ -65,8 +65,8 @@ class WaitOptionTest extends CliTest {
         node.routeInTurn("GET /cluster/status", voting("changing", "It is elected."), voting("ready", null));
         assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
                 .containsExactly(
-                        "kvorum: waiting: node4 is updating its list of Paxos voters",
-                        "kvorum: all members have received their keys; node5 may be stopped");
+                        "kvorum: waiting: node4 is updating the list of nodes that vote on conditional writes",
+                        "kvorum: all members have received their keys; you can now stop node5");
     }
 
     @Test
@@ -79,7 +79,7 @@ class WaitOptionTest extends CliTest {
         assertThat(left.exit()).isZero();
         assertThat(left.err())
                 .contains("Keep all nodes running", "including any that were removed", "Add a node.")
-                .doesNotContain("may be stopped");
+                .doesNotContain("can now stop");
     }
 
     private static JsonObject voting(String state, String detail) {
@@ -107,7 +107,7 @@ class WaitOptionTest extends CliTest {
         assertThat(left.err().lines())
                 .containsExactly(
                         "kvorum: waiting: node1 has not seen the change yet",
-                        "kvorum: all members have received their keys; node5 may be stopped");
+                        "kvorum: all members have received their keys; you can now stop node5");
     }
 
     /** As those of a cluster in containers are: the servers that the command was given say who they are. */
@@ -140,8 +140,8 @@ class WaitOptionTest extends CliTest {
         assertThat(joined.out()).contains("node4");
         assertThat(joined.err().lines().toList()).first().isEqualTo("kvorum: waiting: node4 is not responding");
         assertThat(joined.err())
-                .endsWith("after 1 s. The change was made, but it is not yet safe to continue: node4 is not responding"
-                        + " (still_waiting)\n");
+                .endsWith("after 1 s. The change is still being applied: node4 is not responding."
+                        + " Do not stop a node or make another change yet (still_waiting)\n");
     }
 
     @Test
