@@ -41,7 +41,7 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
                     FailureCode.ID_TOO_OLD,
                     "The write missed its deadline by " + (time.millis() - to.millis())
                             + " ms, so this attempt was not applied."
-                            + " Retry with a later deadline in the \"window\" parameter");
+                            + " Retry with a \"window\" that starts after this one ends");
         }
     }
 

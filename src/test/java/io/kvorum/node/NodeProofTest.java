@@ -134,7 +134,7 @@ class NodeProofTest {
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.gateway.auth.ClientNames")) {
             new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
-            eventually(() -> log.all().toString().contains("common name till"));
+            eventually(() -> log.all().toString().contains("CN=till was deleted"));
         }
         eventually(() -> look(ops).status() == 401);
         assertNoNode(authority.node("till"), "till", 401, "former client account");
@@ -145,7 +145,7 @@ class NodeProofTest {
         Issued own = authority.node("node1");
         with(own, secret()).startUnmet("node1");
 
-        assertNoNode(authority.node("till"), "till", 401, "Set access.clusterSecretFile on the new");
+        assertNoNode(authority.node("till"), "till", 401, "Set access.clusterSecretFile on the joining node");
         assertThat(look(own).status()).as("a member").isEqualTo(200);
 
         Issued two = authority.issue("two", "till,CN=Users,DC=corp", builder -> builder);

@@ -522,7 +522,7 @@ class KeyRoutesTest {
         RawHttp.Answer answer = api.sendBytes("PUT", "/kv/k", body.getBytes(ISO_8859_1));
         assertProblem(answer, 400, "invalid_request");
         assertThat(answer.json().getString("detail"))
-                .contains("no Content-Type")
+                .contains("without a Content-Type")
                 .contains("Content-Type: application/octet-stream");
         assertThat(api.asked).isEmpty();
     }

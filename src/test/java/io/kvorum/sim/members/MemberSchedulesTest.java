@@ -285,7 +285,7 @@ class MemberSchedulesTest {
         script.drop(".* elect");
         script.leave(1, 3);
         script.pass(1_000);
-        assertThat(script.confirm(1)).contains("member_conflict", "is running. Stop node3");
+        assertThat(script.confirm(1)).contains("member_conflict", "is still running. Stop node3");
         assertThat(script.confirm(3)).contains("member_conflict", "is not a member");
     }
 
