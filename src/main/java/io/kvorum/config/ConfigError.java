@@ -19,6 +19,7 @@ public record ConfigError(String path, String source, String found, String expec
     static final String DUPLICATE_KEY = "a duplicate key";
     static final String TOO_MANY = "too many errors";
     static final String DEFAULT_SOURCE = "default";
+    static final String CODE_SOURCE = "code";
 
     /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
     static final String HAS = "has ";
@@ -39,7 +40,14 @@ public record ConfigError(String path, String source, String found, String expec
         if (found.equals(TOO_MANY)) {
             return problem(found);
         }
-        return source.equals(DEFAULT_SOURCE) ? problem(found + " (the default)") : source + ": " + problem(found);
+        return source.equals(DEFAULT_SOURCE)
+                ? problem(found + " (the default)")
+                : label(source) + ": " + problem(found);
+    }
+
+    /** A source as a message names it. */
+    static String label(String source) {
+        return source.equals(CODE_SOURCE) ? "application code" : source;
     }
 
     private String problem(String got) {

@@ -42,7 +42,7 @@ public final class ConfigLoader {
             .collect(Collectors.toUnmodifiableSet());
 
     private static final String SCHEMA_KEY = "$schema";
-    private static final String CODE = "application code";
+    private static final String CODE = ConfigError.CODE_SOURCE;
     private static final long MAX_FILE_BYTES = 1024 * 1024;
 
     /** Nobody reads more; what is left after so many is not looked at. */

@@ -121,7 +121,7 @@ final class ConfigRules {
     }
 
     private static String by(Settings settings, ConfigField<?> field) {
-        return " (" + settings.source(field, field.path()) + ")";
+        return " (" + ConfigError.label(settings.source(field, field.path())) + ")";
     }
 
     private static String stated(Settings settings, ConfigField<Long> field) {

@@ -22,7 +22,7 @@ final class Settings {
     }
 
     private static final Source DEFAULT = path -> ConfigError.DEFAULT_SOURCE;
-    private static final Source CODE = path -> "application code";
+    private static final Source CODE = path -> ConfigError.CODE_SOURCE;
 
     private record Setting(Object value, Source source, boolean good) {}
 

@@ -68,6 +68,7 @@ class KvorumConfigTest {
     void overrides_obey_the_rules_of_the_file() {
         ConfigException failure = catchThrowableOfType(ConfigException.class, () -> KvorumConfig.defaults()
                 .with(new JsonObject("{\"quorum\": {\"w\": 2}, \"http\": {\"prot\": 1}, \"repair\": 1}")));
+        assertThat(failure.errors()).extracting(ConfigError::source).containsOnly("code");
         assertThat(failure.errors())
                 .extracting(ConfigError::toString)
                 .containsExactly(

@@ -43,7 +43,7 @@ final class LayoutText {
             return unchanged(plan.getJsonObject("to"));
         }
         boolean hasTables = objects(plan, "nodes").stream().anyMatch(node -> node.containsKey("tablePeakBytes"));
-        Table table = new Table("ID", "KEYS-NOW", "KEYS-AFTER", hasTables ? "SIZE-NOW" : "MEMORY-NOW", "PEAK", "LIMIT");
+        Table table = new Table("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
         for (JsonObject node : objects(plan, "nodes")) {
             String store = node.containsKey("tablePeakBytes") ? "table" : "memory";
             table.row(

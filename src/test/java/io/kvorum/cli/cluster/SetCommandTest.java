@@ -59,8 +59,8 @@ class SetCommandTest extends CliTest {
                         "From n=1 w=1 r=1, zones off, 2 members",
                         "to   n=2 w=2 r=2, zones off, 1 member",
                         "",
-                        "ID  KEYS-NOW  KEYS-AFTER  MEMORY-NOW  PEAK    LIMIT",
-                        "a   50.0%     100.0%      1.0KiB      2.0KiB  4.0KiB",
+                        "ID  HOLDS  WILL-HOLD  MEMORY  PEAK    LIMIT",
+                        "a   50.0%  100.0%     1.0KiB  2.0KiB  4.0KiB",
                         "",
                         "50.0% of the new layout's data must be copied.");
         assertThat(node.lastRequest())

@@ -243,7 +243,7 @@ public final class KvorumNode implements AutoCloseable {
 
         private static String describe(ConfigError error) {
             String line = error.toString();
-            String source = error.source() + ": ";
+            String source = (error.source().equals("code") ? "application code" : error.source()) + ": ";
             return line.startsWith(source) ? line.substring(source.length()) : line;
         }
     }
