@@ -191,8 +191,7 @@ final class WritePath {
         }
         return request.changesEnd()
                 ? "Changing the expiry requires reading the current value, but the read failed. "
-                : "A delete must first read the current value unless it has the \"context\" from a GET."
-                        + " The read failed. ";
+                : "Cannot read the current value before deleting it. ";
     }
 
     /** @throws KvorumException when there is no value, or more than the one that an end can belong to */

@@ -144,7 +144,7 @@ record MovePlanner(
             return awaiting(absent);
         }
         if (!reports.votersAreMembers() || !reports.votersAreSettled()) {
-            return new Wait("The Paxos voters have not caught up with the last membership change yet", List.of());
+            return new Wait("The cluster is still applying the last membership change", List.of());
         }
         List<Member> joining = topology.joining().stream()
                 .filter(node -> canBegin(node.id()) && !wanted.leaving().contains(node.id()))
@@ -167,8 +167,8 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + NodeNames.listed(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". If the node is new, \"kvorum cluster join\" makes it"
-                        + " a member before it has all its keys",
+                        + " \"kvorum cluster leave\". To add a new node without waiting for its keys,"
+                        + " run \"kvorum cluster join\"",
                 absent);
     }
 

@@ -167,7 +167,7 @@ final class OperatorRequests {
                         time.millisUntil(deadlineNanos),
                         () -> end(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,
-                                "Timed out waiting for the Paxos voters to agree on the layout change, which may still take"
+                                "Timed out waiting for the cluster to agree on the layout change, which may still take"
                                         + " effect. Run \"kvorum cluster status\" to check")));
         advance();
         ports.wakeVoters();

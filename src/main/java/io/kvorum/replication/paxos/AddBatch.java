@@ -103,6 +103,6 @@ final class AddBatch {
         add.answer()
                 .tryFail(new KvorumException(
                         verdicts == null ? FailureCode.VOTERS_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
-                        "The Paxos round for this key timed out because too few replicas answered"));
+                        "The request timed out because too few of the key's replicas answered"));
     }
 }

@@ -37,7 +37,7 @@ final class LocalAcceptor {
             }
             if (refusal == null && step.isCombined() && !voters.canKeepList()) {
                 refusal =
-                        new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The Paxos voters are changing; try again");
+                        new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The voting nodes are changing; try again");
             }
             refusals.add(refusal);
             loans.add(refusal != null && step.borrowsTurn() ? null : lent.of(step.key()));

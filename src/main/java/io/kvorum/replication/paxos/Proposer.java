@@ -78,9 +78,8 @@ public final class Proposer implements Rounds {
         if (settings.policy() != ConflictPolicy.LWW) {
             throw new KvorumException(
                     FailureCode.NEEDS_LWW,
-                    "This request requires conflicts=lww, but the cluster uses conflicts=siblings. This mode does not"
-                            + " support conditional writes, linearizable reads, write ids, or the add and take"
-                            + " operations. To avoid losing concurrent updates, write with the \"context\" from a GET");
+                    "This request requires conflicts=lww, but the cluster uses conflicts=siblings."
+                            + " To avoid losing concurrent updates, write with the \"context\" from a GET");
         }
     }
 

@@ -307,6 +307,6 @@ final class ReceiptBatch implements Change {
         write.answer()
                 .tryFail(new KvorumException(
                         mayBeWritten() ? FailureCode.OUTCOME_UNKNOWN : FailureCode.VOTERS_UNAVAILABLE,
-                        "The Paxos round for this key timed out because too few replicas answered"));
+                        "The request timed out because too few of the key's replicas answered"));
     }
 }

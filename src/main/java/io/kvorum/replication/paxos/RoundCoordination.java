@@ -41,8 +41,6 @@ import java.util.function.ToIntFunction;
 
 /** One request that goes by rounds: its steps and their retries, until the deadline. */
 final class RoundCoordination {
-    private static final String INCOMPLETE = "The Paxos round for this key did not complete. ";
-
     private final String key;
     private final Change proposal;
     private final ToIntFunction<QuorumSpec> w;
@@ -65,7 +63,7 @@ final class RoundCoordination {
     private LookRepair repair;
 
     private int failedRounds;
-    private String obstacle = INCOMPLETE + "Too few replicas answered in time";
+    private String obstacle = "Too few of the key's replicas answered in time";
 
     /**
      * What all rounds of one coordinator have in common.
@@ -193,7 +191,7 @@ final class RoundCoordination {
         } else if (!quorum.isMetBy(ports.replicas()::admits)) {
             List<String> up =
                     quorum.nodes().stream().filter(ports.replicas()::admits).toList();
-            obstacle = "The Paxos round for this key needs "
+            obstacle = "The request needs "
                     + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the key's replicas")
                     + ", but " + (up.isEmpty() ? "none" : "only " + String.join(", ", up)) + " can be reached";
             giveUp(unavailable());
@@ -427,12 +425,11 @@ final class RoundCoordination {
             repair.heard(node, vote);
         }
         if (vote.later() != null) {
-            obstacle =
-                    INCOMPLETE + "A newer write or round reached " + node + " first (timestamp " + vote.later() + ")";
+            obstacle = "A newer request for the same key reached " + node + " first";
             shared.time().observe(vote.later());
         } else if (vote.failure() != null) {
             String error = String.valueOf(vote.failure().getMessage());
-            obstacle = INCOMPLETE + (error.startsWith("Node " + node + " ") ? "" : "Error from " + node + ": ") + error;
+            obstacle = (error.startsWith("Node " + node + " ") ? "" : "The request failed on " + node + ": ") + error;
             // A hint of a combined step would spread a write that no majority may have promised.
             boolean isWrite = step.record() != null && !step.isCombined();
             if (isWrite && ReplicaFailures.isForLater(vote.failure()) && !isAlone()) {

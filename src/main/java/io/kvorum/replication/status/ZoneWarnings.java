@@ -43,8 +43,8 @@ public final class ZoneWarnings {
                 holding(ring.nodes(), placed, (ring.nodes().size() + 1) / 2).toList();
         if (!holdingVoters.isEmpty()) {
             warnings.add(
-                    "At least half of the Paxos voters are in one zone: " + String.join(", ", holdingVoters)
-                            + ". If that zone goes down, new voters cannot be elected after a membership change. Add nodes in other zones.");
+                    "At least half of the voting nodes are in one zone: " + String.join(", ", holdingVoters)
+                            + ". If that zone goes down, a membership change would block conditional writes. Add nodes in other zones.");
         }
         return warnings;
     }

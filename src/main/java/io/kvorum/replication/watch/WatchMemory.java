@@ -40,9 +40,7 @@ final class WatchMemory {
         return new KvorumException(
                 FailureCode.PREFIX_TOO_LARGE,
                 "Not enough memory to watch \"" + filter.prefix() + "\", which has at least " + keys
-                        + " keys. All watches on this node share " + maxBytes
-                        + " bytes, the lower of limits.watchBytes and 1/16 of the heap."
-                        + " Watch fewer keys, or raise that limit",
+                        + " keys. Watch fewer keys, or increase limits.watchBytes (capped at 1/16 of the heap)",
                 Map.of("limit", maxBytes));
     }
 }

@@ -46,7 +46,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 a2 b1 c1", true))
                 .singleElement()
                 .asString()
-                .startsWith("At least half of the Paxos voters are in one zone: a.");
+                .startsWith("At least half of the voting nodes are in one zone: a.");
     }
 
     @Test

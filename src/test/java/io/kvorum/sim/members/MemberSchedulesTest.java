@@ -135,7 +135,7 @@ class MemberSchedulesTest {
         assertThat(script.create(1, KEY, "early")).contains("unavailable", "Add members");
         assertThat(script.confirm(1)).contains("member_conflict", "needs 2 members");
         script.join(1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "first election of Paxos voters", "node2");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "first election of voting nodes", "node2");
         script.start(2);
         script.awaitVoters(1, 2);
         assertThat(script.create(1, KEY, "first")).isEqualTo("created");
@@ -145,7 +145,7 @@ class MemberSchedulesTest {
         script.start(3);
         script.pass(1_000);
         assertThat(script.read(1, KEY))
-                .contains(REFUSED, "requires 2 of the current voters (node1, node2)", "node2 (not responding)");
+                .contains(REFUSED, "needs 2 of its 2 voting nodes", "node2 (not responding)");
         script.start(2);
         assertValueStandsAmong(1, 2, 3);
     }
@@ -302,7 +302,7 @@ class MemberSchedulesTest {
         assertThat(script.create(5, KEY, "first")).isEqualTo("created");
         for (int at : List.of(3, 4, 6)) {
             assertThat(script.create(at, KEY, "second")).startsWith(REFUSED);
-            assertThat(script.read(at, KEY)).contains(REFUSED, "requires 2 of the current voters");
+            assertThat(script.read(at, KEY)).contains(REFUSED, "needs 2 of its", "voting nodes");
         }
     }
 
@@ -313,8 +313,8 @@ class MemberSchedulesTest {
         script.drop("[12]>[34] .*|[34]>[12] .*");
         script.leave(1, 3, 4);
         script.leave(3, 1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "requires 3 of the current voters");
-        assertThat(script.read(3, KEY)).contains(REFUSED, "requires 3 of the current voters");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 3 of its", "voting nodes");
+        assertThat(script.read(3, KEY)).contains(REFUSED, "needs 3 of its", "voting nodes");
         if (confirmed) {
             script.kill(3, 4);
             assertThat(script.confirm(1)).isEqualTo("confirmed");

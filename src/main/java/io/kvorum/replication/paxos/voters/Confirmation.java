@@ -42,7 +42,7 @@ final class Confirmation {
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Cannot confirm the members while a former Paxos voter is still running. Stop "
+                    "Cannot confirm the members while a former voting node is still running. Stop "
                             + StallReason.names(outside) + " permanently, or add "
                             + (outside.size() == 1 ? "it" : "them") + " back with \"kvorum cluster join\"");
         }

@@ -18,7 +18,7 @@ record StallReason(String text, boolean mayPass) {
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
-            "permanently stop every node that is not a current member. Then run \"kvorum cluster confirm\"";
+            "permanently stop every node that is not a current member, then run \"kvorum cluster confirm\"";
 
     /**
      * Null when there is none.
@@ -32,14 +32,12 @@ record StallReason(String text, boolean mayPass) {
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
                     ? new StallReason(
-                            "The list of Paxos voters is lost, but a former member may still be using it. To recover, "
-                                    + CONFIRM,
-                            false)
-                    : awaiting("The first election of Paxos voters", tally.absentMembers());
+                            "The current members have lost the list of voting nodes. To recover, " + CONFIRM, false)
+                    : awaiting("The first election of voting nodes", tally.absentMembers());
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "A conflicting list of Paxos voters is in use on " + names(tally.rivals()) + ". If this persists, "
+                    "The list of voting nodes is different on " + names(tally.rivals()) + ". If this persists, "
                             + CONFIRM,
                     true);
         }
@@ -51,8 +49,8 @@ record StallReason(String text, boolean mayPass) {
 
     static StallReason tooFew(StatusTally tally, int n) {
         return new StallReason(
-                "With quorum.n=" + n + ", a Paxos majority needs " + VoterList.majorityOf(n)
-                        + " members, but the cluster has only "
+                "With quorum.n=" + n + ", the cluster needs " + VoterList.majorityOf(n)
+                        + " members but has only "
                         + tally.own().members().size()
                         + ". Add a node with \"kvorum server --join\"",
                 false);
@@ -71,17 +69,18 @@ record StallReason(String text, boolean mayPass) {
         VoterList voters = tally.lists().inForce();
         List<Voter> supporters = tally.supporters();
         if (supporters.size() >= voters.majority()) {
-            return awaiting("The election of new Paxos voters", tally.awaitedNewcomers());
+            return awaiting("The election of new voting nodes", tally.awaitedNewcomers());
         }
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
                 .toList();
         return new StallReason(
-                "Electing new Paxos voters requires " + voters.majority() + " of the current voters ("
-                        + String.join(", ", voters.ids()) + "). Waiting for " + described(tally, others)
+                "The cluster needs " + voters.majority() + " of its "
+                        + voters.voters().size() + " voting nodes. Restart "
+                        + described(tally, others)
                         + (others.size() == 1
-                                ? ". Restart it with its original data directory"
-                                : ". Restart them with their original data directories")
+                                ? " with its original data directory"
+                                : " with their original data directories")
                         + ". As a last resort, " + CONFIRM,
                 true);
     }
@@ -91,13 +90,13 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying keys from their previous replicas"
+                "Wait for the node to finish copying keys"
                         + gone.stream()
                                 .map(voter -> ". Node " + voter.id()
                                         + (tally.answers(voter.id()) ? " has lost its data" : " is not responding"))
                                 .collect(Collectors.joining())
                         + (troubles.isEmpty() ? "" : ". " + String.join(". ", troubles))
-                        + ". Wait for the copy to finish. If a majority of a key's replicas are lost, " + CONFIRM,
+                        + ". If a majority of a key's replicas are lost, " + CONFIRM,
                 true);
     }
 

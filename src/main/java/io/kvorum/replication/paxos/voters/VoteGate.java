@@ -110,7 +110,7 @@ public final class VoteGate {
         View now = view();
         List<String> replicas = now == null ? null : now.replicas(key);
         if (replicas == null) {
-            throw watch.refuse("cannot start a Paxos round for this key");
+            throw watch.refuse("cannot serve conditional writes or linearizable reads");
         }
         return new Electorate(
                 now.list(),
@@ -122,10 +122,10 @@ public final class VoteGate {
     public KvorumException refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {
-            return watch.refuse("has a different voter list than the coordinator");
+            return watch.refuse("cannot take part in this request");
         }
         if (!now.hasVote(key)) {
-            return watch.refuse("cannot vote on this key");
+            return watch.refuse("cannot serve conditional writes or linearizable reads for this key");
         }
         return readGate.refusal(key);
     }

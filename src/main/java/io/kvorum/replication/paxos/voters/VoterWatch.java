@@ -318,7 +318,7 @@ public final class VoterWatch {
         refusals.increment();
         refusalBeat = beats;
         String why = status == null || status.detail() == null
-                ? "The Paxos voters are changing; try again"
+                ? "The cluster is updating its list of voting nodes; try again"
                 : status.detail();
         return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + ". " + why);
     }
