@@ -59,10 +59,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         throw hasOwnRecords
                 ? new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        id
-                                + " already has data, and only an empty node can join this single-node cluster. Save"
-                                + " the joining node's keys with \"kvorum export\", restart that node with an empty"
-                                + " --data-dir, then run \"kvorum import\"")
+                        "Only an empty node can join a single-node cluster, and " + id
+                                + " has data. Save its keys with \"kvorum export\". Then restart " + id
+                                + " with an empty --data-dir and run \"kvorum import\"")
                 : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
     }
 

@@ -117,8 +117,7 @@ public final class ClusterClock implements Clock {
         String by = seconds(Math.abs(now.offsetMillis()));
         String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
         String limit = ", but clock.maxSkewMs allows only " + seconds(maxSkewMillis) + ". ";
-        String refuses = "Meanwhile, the node rejects requests that depend on the time, such as TTL writes."
-                + " It also does not purge deleted or expired keys.";
+        String refuses = "Meanwhile, the node rejects TTL writes and other time-dependent requests.";
         return switch (now.state()) {
             case OK, UNCONFIRMED -> null;
             case WRONG ->

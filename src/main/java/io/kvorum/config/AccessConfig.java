@@ -20,8 +20,8 @@ public record AccessConfig(
             "access.accountsFile", "The accounts file written by \"kvorum token\". Changes apply within two seconds.");
     static final ConfigField<String> CLUSTER_SECRET_FILE = FileType.field(
             "access.clusterSecretFile",
-            "File of shared secrets, one per line, each at least 32 characters. Replaces node certificates. Nodes"
-                    + " sign with the first secret and accept any.");
+            "File of secrets for authentication between nodes, one per line, at least 32 characters each. The first"
+                    + " is used for signing; all are accepted.");
     static final ConfigField<Boolean> REQUIRED = ConfigField.of(
             "access.required",
             new BooleanType(),

@@ -12,8 +12,8 @@ public record ClockConfig(long maxSkewMs) {
             10_000,
             1,
             86_400_000,
-            "Maximum clock difference between nodes. If its clock is further off, a node uses its peers' time and"
-                    + " stops purging tombstones.");
+            "Maximum clock difference between nodes. A node that exceeds this limit uses its peers' time and stops"
+                    + " purging tombstones.");
 
     static ClockConfig from(Settings settings) {
         return new ClockConfig(settings.get(MAX_SKEW));

@@ -18,6 +18,7 @@ public record ConfigError(String path, String source, String found, String expec
     static final String UNKNOWN_VARIABLE = "unknown variable";
     static final String DUPLICATE_KEY = "a duplicate key";
     static final String TOO_MANY = "too many errors";
+    static final String JSON_SYNTAX = "standard syntax without comments";
     static final String DEFAULT_SOURCE = "default";
     static final String CODE_SOURCE = "code";
 
@@ -51,6 +52,10 @@ public record ConfigError(String path, String source, String found, String expec
     }
 
     private String problem(String got) {
+        if (expected.equals(JSON_SYNTAX)) {
+            // The parser's reason says what is wrong, and that need not be the syntax.
+            return got;
+        }
         int end = expected.indexOf("; ");
         String wanted = end < 0 ? expected : expected.substring(0, end);
         String hint = expected.substring(wanted.length());

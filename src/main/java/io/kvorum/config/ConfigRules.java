@@ -139,9 +139,8 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever) or at least " + min + "; tombstones must outlive delayed writes."
-                    + " The minimum is 16 x " + QuorumConfig.MAX_TIMEOUT + " + 4 x " + ClockConfig.MAX_SKEW
-                    + ", converted to seconds. "
+            String expected = "0 (keep forever) or at least " + min + "; the minimum is (16 x "
+                    + QuorumConfig.MAX_TIMEOUT + " + 4 x " + ClockConfig.MAX_SKEW + ") / 1000. "
                     + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
         }
@@ -158,8 +157,8 @@ final class ConfigRules {
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
                 String found = ConfigError.IS + "this node's id, " + ConfigType.show(own) + by(settings, NodeConfig.ID)
-                        + ", but the entry has a different address, " + peer.address();
-                String expected = "the address in http.advertised or a different id";
+                        + ", but " + peer.address() + " is not this node's address";
+                String expected = "a different id, or an address that matches http.advertised";
                 errors.add(new ConfigError(path + ".id", source, found, expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
@@ -186,7 +185,7 @@ final class ConfigRules {
 
     private static void listensToOthers(Settings settings, List<ConfigError> errors) {
         if (settings.intOf(HttpConfig.PORT) == HttpConfig.NO_PORT && !isAlone(settings)) {
-            String expected = "between 0 and 65535; a node with peers cannot disable its port";
+            String expected = "between 0 and 65535; a node with peers cannot use -1 to turn HTTP off";
             report(settings, errors, HttpConfig.PORT, expected);
         }
     }

@@ -147,7 +147,7 @@ final class JsonDocument {
 
     private void broken(JsonLocation place, String reason) {
         String source = place == null ? name : at(place);
-        errors.add(new ConfigError("", source, "invalid JSON (" + reason + ")", "standard syntax without comments"));
+        errors.add(new ConfigError("", source, "invalid JSON (" + reason + ")", ConfigError.JSON_SYNTAX));
     }
 
     private String at(JsonLocation place) {

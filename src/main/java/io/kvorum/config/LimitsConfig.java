@@ -100,8 +100,8 @@ public record LimitsConfig(
             268_435_456,
             8192,
             1_099_511_627_776L,
-            "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers get"
-                    + " half as much memory in addition.");
+            "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers may"
+                    + " use another 50% of this limit.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");

@@ -64,7 +64,8 @@ class ApplicantTest {
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
                 .hasMessageContaining("not ready to add a node yet");
         assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
-                .hasMessageContaining("already has data, and only an empty node can join");
+                .hasMessageContaining("Only an empty node can join a single-node cluster")
+                .hasMessageContaining(" has data");
     }
 
     @Test

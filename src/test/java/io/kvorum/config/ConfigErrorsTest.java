@@ -207,8 +207,8 @@ class ConfigErrorsTest {
                 "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584; the minimum is 3 x limits.keyBytes + 512",
                 "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608; the minimum is 8 x limits.valueBytes",
                 "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608; the minimum is limits.batchBytes",
-                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; tombstones must outlive delayed writes. The minimum is 16 x quorum.maxTimeoutMs",
-                "cluster.peers=node1=a:1       | cluster.peers[0].id | is this node's id, \"node1\" (default), but the entry has a different address, a:1 | the address in http.advertised",
+                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; the minimum is (16 x quorum.maxTimeoutMs",
+                "cluster.peers=node1=a:1       | cluster.peers[0].id | is this node's id, \"node1\" (default), but a:1 is not this node's address | an address that matches http.advertised",
                 "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
                 "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | entry [0] has the same address",
                 "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | a node cannot connect to itself",
@@ -219,8 +219,8 @@ class ConfigErrorsTest {
                 "cluster.join=:8080            | cluster.join | \"127.0.0.1:8080\" | a node cannot connect to itself",
                 "http.host=0.0.0.0;cluster.peers=b=b:1 | http.advertised | nothing | the node listens on 0.0.0.0 (flag --addr)",
                 "http.host=::;cluster.join=b:1 | http.advertised | nothing | the node listens on ::",
-                "http.port=-1;cluster.peers=b=b:1 | http.port | -1 | a node with peers cannot disable its port",
-                "http.port=-1;cluster.join=b:1 | http.port | -1 | a node with peers cannot disable its port"
+                "http.port=-1;cluster.peers=b=b:1 | http.port | -1 | a node with peers cannot use -1",
+                "http.port=-1;cluster.join=b:1 | http.port | -1 | a node with peers cannot use -1"
             })
     void settings_that_contradict_each_other(String settings, String path, String found, String expected) {
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.empty(), Map.of(), flags(settings))));

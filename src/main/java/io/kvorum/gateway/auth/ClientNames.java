@@ -32,9 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for the client certificate CN={} was deleted. After a restart, this node will no"
-                        + " longer know that the certificate is a client's. If it allows serverAuth, its holder"
-                        + " could then impersonate a node. Add the account again and mark it as revoked",
+                "The account for client certificate CN={} was deleted. If the certificate allows serverAuth, it"
+                        + " could be used to impersonate a node after the next restart. Restore the account and"
+                        + " revoke it instead",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

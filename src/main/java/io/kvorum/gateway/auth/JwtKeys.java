@@ -48,8 +48,8 @@ final class JwtKeys {
         }
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the file contains no public signing key. Expected the identity provider's JWKS ({\"keys\": […]}) or a PEM file (BEGIN"
-                            + " PUBLIC KEY or BEGIN CERTIFICATE). Supported algorithms: "
+                    "the file contains no public signing key. Use your identity provider's JWKS, or a PEM public key"
+                            + " or certificate. Supported algorithms: "
                             + String.join(", ", ALGORITHMS));
         }
     }

@@ -60,8 +60,8 @@ final class NodeProof {
             return because(
                     certified,
                     "It must be issued by a CA in tls.authoritiesFile and allow serverAuth and clientAuth."
-                            + " Its only common name must be the node id or tls.nodeCommonName."
-                            + " Replace the certificate, or give all nodes the same access.clusterSecretFile");
+                            + " It must have exactly one common name, matching the node id or tls.nodeCommonName."
+                            + " Replace it, or give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {

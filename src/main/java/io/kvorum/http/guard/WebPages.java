@@ -64,10 +64,9 @@ public final class WebPages {
         if (hasForeignHost(request)) {
             throw new KvorumException(
                     FailureCode.FOREIGN_HOST,
-                    "The console is not served at the host name "
-                            + request.authority().host()
-                            + " while anonymous access is allowed. Use an IP address or localhost, enable accounts, or"
-                            + " add the name to http.hosts. Setting http.hosts also restricts the API's host names"
+                    "The console is not available at " + request.authority().host()
+                            + " while anonymous access is on. Use an IP address, enable accounts, or list all of the"
+                            + " node's host names in http.hosts"
                             + BEHIND_A_PROXY);
         }
     }

@@ -119,8 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info("This node is no longer a Paxos voter and is removing its copies of keys used in"
-                + " conditional writes. The current voters still have these keys");
+        LOG.info("This node no longer votes on conditional writes and is removing its copies of their keys."
+                + " The voting nodes still have these keys");
         return storage.discardReservedKeys();
     }
 
@@ -155,9 +155,8 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public void changed(VoterLists lists) {
         LOG.info(
-                "The Paxos voters are now {} (voter list version {})",
-                lists.inForce().ids(),
-                lists.name());
+                "The nodes that vote on conditional writes are now {}",
+                lists.inForce().ids());
     }
 
     @Override

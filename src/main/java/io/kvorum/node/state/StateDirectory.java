@@ -42,11 +42,11 @@ public final class StateDirectory {
         try (InputStream in = disk.read(file.name())) {
             return Optional.of(file.decoder().decode(in.readAllBytes()));
         } catch (MalformedRecordException e) {
-            String damage = file.name() + " is corrupt (" + e.getMessage() + ")";
+            String damage = file.name() + " is corrupt";
             if (file.onDamage() == StateFile.OnDamage.WARN) {
-                LOG.warn("{}. {}", damage, file.withoutIt());
+                LOG.warn("{}. {}", damage, file.withoutIt(), e);
             } else {
-                refuseOrSetAside(file, "The member list in " + damage, e);
+                refuseOrSetAside(file, "The member list in " + damage + " (" + e.getMessage() + ")", e);
             }
             return Optional.empty();
         }
@@ -56,7 +56,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Rename the file, or restart with --salvage to do so automatically. " + file.withoutIt(),
+                    damage + ". Rename the file, or restart with --salvage. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();

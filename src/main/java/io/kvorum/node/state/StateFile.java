@@ -21,7 +21,7 @@ public record StateFile<T>(
     /** The last known member list. */
     public static final StateFile<Topology> TOPOLOGY = memberList(
             "cluster.json",
-            "Without the file, the node gets the member list from its configured peers. If no peers are configured, restart the node with --join <member>");
+            "The node will get a new list from its peers. If no peers are configured, use --join <member>");
 
     /**
      * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
@@ -36,14 +36,14 @@ public record StateFile<T>(
             "lives.json",
             Lives::toJson,
             Lives::fromJson,
-            "The other members will restore any data that this node has lost. No action is needed");
+            "If this node is missing any data, the other members will restore it. No action is needed");
 
+    /** After damage the node is added again as a new voter. */
     public static final StateFile<VoterState> VOTER = dispensable(
             "voters.json",
             VoterCodec::encode,
             VoterCodec::state,
-            "This node has lost its Paxos voter state and will be added again as a new voter."
-                    + " No action is needed unless \"kvorum cluster status\" shows that conditional writes are blocked");
+            "No action is needed unless \"kvorum cluster status\" shows that conditional writes are blocked");
 
     /** The settings by which the keys in the directory were spread over the cluster. */
     static final StateFile<Placement> PLACEMENT = dispensable(
