@@ -279,7 +279,9 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         }
         return learnFrom(address)
                 .recover(failure -> Future.failedFuture(PeerHttp.explained(
-                        "Node " + settings.self() + " cannot fetch the member list because " + address, failure)))
+                        "Node " + settings.self() + " cannot update its member list because the calling node at "
+                                + address,
+                        failure)))
                 .mapEmpty();
     }
 

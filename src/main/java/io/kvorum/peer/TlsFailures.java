@@ -38,8 +38,7 @@ final class TlsFailures {
         if (has(failure, CertPathBuilderException.class) || has(failure, CertPathValidatorException.class)) {
             return unsent(
                     refusal(failure, "is not trusted")
-                            + ". Check that tls.authoritiesFile on this node contains the issuing CA, and that tls.certificateFile on"
-                            + " the peer contains the full chain",
+                            + ". Check tls.authoritiesFile on this node and the peer's certificate chain",
                     failure);
         }
         if (has(failure, CertificateException.class)) {
@@ -71,12 +70,10 @@ final class TlsFailures {
         return unsent(
                 (found == null
                                 ? "its certificate " + subject
-                                        + " is not a node certificate. Give the peer a certificate from a CA in tls.authoritiesFile."
-                                        + " The certificate must allow serverAuth and clientAuth,"
-                                        + " and have the node id as its only common name"
+                                        + " is not a node certificate. Issue one from the cluster's CA that allows"
+                                        + " serverAuth and clientAuth and has the node id as its common name"
                                 : "its certificate belongs to " + found + ", not " + meant
-                                        + ". Check the address. The common name must"
-                                        + " match the node id or tls.nodeCommonName")
+                                        + ". Check the address and the certificate's common name")
                         + ". Alternatively, give all nodes the same access.clusterSecretFile",
                 null);
     }

@@ -106,12 +106,14 @@ public final class WatchCalls {
     }
 
     private static Reply decodeReply(Buffer body, Class<? extends Answer> type) throws MalformedRecordException {
+        if (body == null || body.length() == 0) {
+            throw MalformedRecordException.content("the body is empty");
+        }
         try {
             TypedReply<?> reply = Json.MAPPER.readValue(
-                    body == null ? new byte[0] : body.getBytes(),
-                    Json.MAPPER.getTypeFactory().constructParametricType(TypedReply.class, type));
+                    body.getBytes(), Json.MAPPER.getTypeFactory().constructParametricType(TypedReply.class, type));
             if (reply == null || reply.answer() == null) {
-                throw MalformedRecordException.content("the answer is missing");
+                throw MalformedRecordException.content("the \"answer\" field is missing");
             }
             if (reply.held() != null) {
                 KeyRanges.parse(reply.held());

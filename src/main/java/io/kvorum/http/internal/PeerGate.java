@@ -336,7 +336,7 @@ public final class PeerGate {
                         ? "The cluster has only one member so far, so you can restart " + node + " with \""
                                 + flags(theirs) + "\". Keep these flags on every start. Then restart " + caller
                         : isNew
-                                ? "Restart the new node with \"" + flags(placement) + "\""
+                                ? "Restart " + caller + " with \"" + flags(placement) + "\""
                                 : "Reconfigure and restart the node that differs from the rest of the cluster");
     }
 

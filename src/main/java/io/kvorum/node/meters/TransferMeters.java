@@ -77,7 +77,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "The key range transfer will run again at the next start because its completion could not be saved. {}",
+                "The data transfer finished, but the node could not record this and will repeat it after a restart. {}",
                 failure.getMessage());
     }
 }

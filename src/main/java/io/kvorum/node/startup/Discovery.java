@@ -253,12 +253,10 @@ public final class Discovery {
             fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
-        String founders = arrival.needsAllFounders()
-                ? "all nodes in cluster.peers"
-                : "a majority of cluster.peers, including every peer that is running";
+        String peers = arrival.needsAllFounders() ? "all nodes" : "other nodes";
         report(
                 (arrival.join() == null
-                                ? "Waiting to join or form a cluster. A new cluster requires " + founders + ". "
+                                ? "Waiting for " + peers + " in cluster.peers to join or form a cluster. "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());

@@ -225,7 +225,7 @@ class InternalRoutesTest {
     void the_node_that_can_change_its_number_of_replicas_is_told_how() {
         String[] joining = {"X-Kvorum-Placement", "n=3,vnodes=150", "X-Kvorum-Node", "node4"};
         assertThat(replicate(lines(record("a")), joining).json().getString("detail"))
-                .contains("settings differ: node1 has", "node4 has n=3", "Restart the new node");
+                .contains("settings differ: node1 has", "node4 has n=3", "Restart node4 with");
 
         Topology before = api.topology;
         api.topology = Topology.initial(List.of(new Member("node1", "localhost:8080")));
