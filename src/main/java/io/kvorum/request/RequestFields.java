@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "tells the server that this key's writes up to this time are never retried");
+            "the client promises to stop retrying this key's writes begun by the given time");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",

@@ -42,9 +42,8 @@ public final class HeapGuard {
         }
         long limitMib = MachineMemory.limitBytes() >> 20;
         LOG.warn(
-                "The maximum heap size ({} MiB) exceeds the memory limit ({} MiB). Older JDKs do not detect container"
-                        + " limits on new kernels. The node will try to stay within the limit, but will be slower and"
-                        + " may still be OOM-killed. Restart it with JDK_JAVA_OPTIONS=\"-Xmx{}m -Dkvorum.memory={}m\"",
+                "The maximum heap size ({} MiB) exceeds the memory limit ({} MiB). The node will be slower and"
+                        + " may be OOM-killed. Restart it with JDK_JAVA_OPTIONS=\"-Xmx{}m -Dkvorum.memory={}m\"",
                 jvm.maxMemory() >> 20,
                 limitMib,
                 limitMib * ADVISED_HEAP_PERCENT / 100,

@@ -43,8 +43,8 @@ final class RocksLibrary {
         if (!hasNativeCode()) {
             return "This RocksDB jar has no native code for " + System.getProperty("os.name") + " on "
                     + System.getProperty("os.arch")
-                    + " or for this system's C library. Replace rocksdbjni.jar or the application's dependency with"
-                    + " the all-platform jar, " + ARTIFACT + " without a classifier";
+                    + " with this system's C library. Use the all-platform jar instead: " + ARTIFACT
+                    + " without a classifier";
         }
         return "RocksDB's native library cannot be loaded (" + failure + "). "
                 + (failure.toString().contains("libstdc++")

@@ -41,7 +41,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
                     FailureCode.ID_TOO_OLD,
                     "The write missed its deadline by " + (time.millis() - to.millis())
                             + " ms, so this attempt was not applied."
-                            + " Retry with a \"window\" that starts after this one ends");
+                            + " The deadline is the end of the time range in \"window\"."
+                            + " Retry with a range that starts after the old one ends");
         }
     }
 

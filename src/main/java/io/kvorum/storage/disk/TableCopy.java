@@ -83,7 +83,7 @@ public final class TableCopy {
             });
         } catch (DamagedTableException e) {
             lostKeys = true;
-            damage.accept("some keys in hash range " + section + " are unreadable");
+            damage.accept("some keys are unreadable");
         }
     }
 

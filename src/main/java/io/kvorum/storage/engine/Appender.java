@@ -159,7 +159,7 @@ final class Appender {
         Versioned after = Acceptor.afterCopy(before, incoming.versioned());
         Appended kept = keep(incoming, after, waiting, held);
         if (!Acceptor.acknowledges(after, incoming.versioned())) {
-            throw RecordLimits.reserved(after);
+            throw RecordLimits.reserved();
         }
         return kept;
     }

@@ -41,12 +41,9 @@ final class Minter {
     void renewIfForgotten(VectorClock seen, Consumer<String> notices) {
         long counterSeen = seen.get(actor);
         if (counterSeen > counter) {
-            String before = actor;
             renew();
-            notices.accept("Other nodes have a write from this node (" + before + ":" + counterSeen
-                    + ") that this node has no record of. Its data directory may have been restored from a copy."
-                    + " To avoid reusing write ids, the node now uses the id prefix " + actor
-                    + ". No action is needed");
+            notices.accept("This node has no record of one of its own writes, which other nodes still have."
+                    + " Its data directory may have been restored from a copy. No action is needed");
         }
     }
 

@@ -74,9 +74,8 @@ final class RecordLimits {
         if (needed > level) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "Node " + settings.nodeId() + " cannot store this record until all members are known to be"
-                            + " upgraded. The record needs file format level " + needed
-                            + ", and the node is still at level " + level + ". Try again later");
+                    "Node " + settings.nodeId() + " cannot store this record until it has confirmed that all members"
+                            + " are upgraded. Try again later");
         }
     }
 
@@ -88,22 +87,21 @@ final class RecordLimits {
     /** KEY_RESERVED when only a round may write the key. */
     void requireUnreserved(Versioned held) {
         if (isReserved(held)) {
-            throw reserved(held);
+            throw reserved();
         }
     }
 
-    static KvorumException reserved(Versioned held) {
+    static KvorumException reserved() {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "This replica rejected a non-Paxos write because the key is managed by Paxos."
-                        + " The key's latest Paxos round is " + held.promised());
+                "A replica rejected this unconditional write because the key is in use for conditional writes");
     }
 
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
                 "This replica rejected an old write that could restore a deleted key."
-                        + " Writes with timestamps at or before " + floorMillis + " must go through Paxos");
+                        + " Writes with timestamps at or before " + floorMillis + " must be conditional");
     }
 
     /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */

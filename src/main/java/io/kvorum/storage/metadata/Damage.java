@@ -3,6 +3,7 @@ package io.kvorum.storage.metadata;
 import io.kvorum.port.Tables;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
+import io.kvorum.version.MalformedRecordException;
 
 /**
  * The first place of a file that does not read as it should.
@@ -21,11 +22,12 @@ public record Damage(String file, long offset, String reason, String proof) {
         return proof != null;
     }
 
-    /** The refusal to start, with the ways out. */
+    /** The refusal to start, with the ways out. The proof is in the cause, for the debug log. */
     public StorageException refusal() {
         return new StorageException(
                 Kind.CORRUPT,
-                file + " is corrupt at byte " + offset + ": " + reason + ", although " + proof + ". " + WAYS_OUT);
+                file + " is corrupt at byte " + offset + ": " + reason + ". " + WAYS_OUT,
+                MalformedRecordException.content("Not an interrupted write, because " + proof));
     }
 
     /** What an operator is told of a damaged table, with the ways out. */
@@ -34,9 +36,8 @@ public record Damage(String file, long offset, String reason, String proof) {
     }
 
     public static final String WAYS_OUT =
-            "If the other replicas are healthy, move the data directory aside and let the node rebuild from them."
-                    + " Otherwise, restore the data directory from a backup, or start once with --salvage,"
-                    + " which keeps every readable record and sets any corrupt files aside";
+            "If the other replicas are healthy, move the data directory aside and restart to rebuild from them."
+                    + " Otherwise, restore a backup, or start once with --salvage to keep what is readable";
 
     @Override
     public String toString() {

@@ -37,9 +37,8 @@ public final class PromiseFloor {
             // A floor always lies in the past, and one that is too high only makes rounds take a later timestamp.
             long now = Math.max(0, clock.wallMillis());
             Durable.replace(disk, FILE, line(now));
-            notices.accept(FILE + " is corrupt (" + e.getMessage()
-                    + ") and has been rewritten. As a precaution, the node will reject any Paxos rounds that are"
-                    + " already in progress. No action is needed");
+            notices.accept(FILE + " was corrupt and has been rewritten. As a precaution, this node will reject any"
+                    + " conditional writes that are already in progress. No action is needed");
             return now;
         }
     }

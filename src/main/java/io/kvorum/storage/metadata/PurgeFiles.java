@@ -100,8 +100,8 @@ public final class PurgeFiles {
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
-            notices.accept("This node's data files are out of date. They contain values that appear to have been"
-                    + " deleted on the other replicas. These values are being moved to " + asideFile
+            notices.accept("This node's data files are out of date. Values that other replicas appear to have deleted"
+                    + " are being moved to " + asideFile
                     + ". Write back any values that you still need, then delete the file");
         }
         String name = asideFile;

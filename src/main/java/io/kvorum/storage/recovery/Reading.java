@@ -22,9 +22,9 @@ interface Reading {
             throw new StorageException(
                     Kind.IO,
                     "A disk error occurred while reading " + file + " (" + e.getMessage()
-                            + "). If the other replicas are healthy, move the data directory aside and let the node"
+                            + "). If the other replicas are healthy, move the data directory aside and restart to"
                             + " rebuild from them. Otherwise, copy the directory to a healthy disk with ddrescue"
-                            + " or a similar tool. Then start the node once with --salvage, using the copy",
+                            + " and start once from the copy with --salvage",
                     e);
         }
     }

@@ -257,7 +257,7 @@ public final class Recovery {
             if (identity != null || !hasData) {
                 return;
             }
-            goPastMissing(Identity.FILE + " is missing", "the directory contains data");
+            goPastMissing(Identity.FILE + " is missing from the data directory");
         } catch (MalformedRecordException e) {
             Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written completely");
             skips.goPast(damage);
@@ -365,14 +365,14 @@ public final class Recovery {
 
     private void missing(long from, long to) {
         String rest = to > from ? " through " + WalFormat.segmentName(to) + " are missing" : " is missing";
-        goPastMissing(WalFormat.segmentName(from) + rest, "recovery requires " + (to > from ? "them" : "it"));
+        goPastMissing(WalFormat.segmentName(from) + rest);
         commitKnown = false;
     }
 
     /** Refuses the start, unless this is a salvage. */
-    private void goPastMissing(String problem, String proof) {
+    private void goPastMissing(String problem) {
         if (!skips.isSalvaging()) {
-            throw new StorageException(Kind.CORRUPT, problem + ", although " + proof + ". " + Damage.WAYS_OUT);
+            throw new StorageException(Kind.CORRUPT, problem + ". " + Damage.WAYS_OUT);
         }
         skips.place(problem);
     }
@@ -424,10 +424,10 @@ public final class Recovery {
                 lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
                 lastScanned != null && read.firstCommit() > lastCommit
                         ? missingCommits(read.firstCommit() - 1) + " from the end of the file"
-                        : "the file ends with commit " + lastCommit,
+                        : "the file ends with commit " + lastCommit + ", but the log resumes at " + read.firstCommit(),
                 "the log continues in " + read.name() + " with commit " + read.firstCommit());
         skips.goPast(damage);
-        skips.place(damage + ", although " + damage.proof());
+        skips.place(damage.toString());
         damagedFiles.add(before);
     }
 
@@ -439,7 +439,7 @@ public final class Recovery {
         String proof = CleanMarker.FILE + " says that commit " + marker.lastCommit() + " was on disk at shutdown";
         String lost = missingCommits(marker.lastCommit());
         if (lastScanned == null) {
-            goPastMissing(WalFormat.segmentName(firstSegment) + " does not exist, so " + lost, proof);
+            goPastMissing(WalFormat.segmentName(firstSegment) + " does not exist, so " + lost);
         } else {
             Damage found = lastScanned.damage();
             Damage damage = found != null

@@ -180,7 +180,7 @@ final class StartingStore {
             throw new StorageException(StorageException.Kind.CORRUPT, Damage.ofTable(number, reason));
         }
         damaged.add(number);
-        skips.place(Tables.name(number) + " (" + reason + ")");
+        skips.place("data in " + Tables.name(number) + " (" + reason + ")");
     }
 
     /** Whether {@link #step} has work to do before the log is replayed. */
@@ -226,10 +226,9 @@ final class StartingStore {
             throw new StorageException(
                     StorageException.Kind.OUT_OF_MEMORY,
                     "The records do not fit in memory: the limit of "
-                            + store.recordMemory().memoryLimit() + " bytes was reached after "
-                            + store.size() + " records. Only " + copiedBytes + " of the " + bytesToCopy()
-                            + " bytes in " + Tables.name(named)
-                            + " were loaded. Start the node with storage.engine=disk, or give it more memory. No data is lost");
+                            + store.recordMemory().memoryLimit() + " bytes was reached after loading "
+                            + store.size() + " records. Start the node with storage.engine=disk, or give it more"
+                            + " memory. No data is lost");
         }
     }
 

@@ -125,7 +125,7 @@ public final class SnapshotReader implements AutoCloseable {
             wrongEnd(
                     expected == records
                             ? "the checksum does not match"
-                            : "expected " + expected + " records, read " + records);
+                            : "the record count is " + records + " instead of " + expected);
         }
         ended = true;
     }

@@ -57,10 +57,11 @@ public final class SpaceGuard {
             resampleLater();
             throw new KvorumException(
                     FailureCode.DISK_FULL,
-                    "Not enough disk space: " + usableBytes + " bytes are free, and the node must keep " + reserveBytes
-                            + " bytes in reserve" + (addsValue ? "" : " (deletes may use half of the reserve)")
-                            + (pausing ? ". After the disk fills up, writes stay paused for up to 5 minutes" : "")
-                            + ". Run \"kvorum usage\" to see what is using the space",
+                    "Not enough disk space: " + usableBytes + " bytes are free, and "
+                            + (addsValue ? "writes" : "deletes") + " need at least "
+                            + (addsValue ? reserveBytes : reserveBytes / 2)
+                            + ". Run \"kvorum usage\" to see what is using the space"
+                            + (pausing ? ". Once space is freed, writes may take up to 5 minutes to resume" : ""),
                     Map.of("usableBytes", usableBytes, "reserveBytes", reserveBytes));
         }
     }

@@ -96,13 +96,11 @@ public final class TailRepair {
         }
         WalFormat.Commit closing = last.closingCommit();
         String kept = closing == null
-                ? "everything up to commit " + last.lastCommit()
-                : closing.records() + (closing.records() == 1 ? " record" : " records") + " of the incomplete batch";
-        long damagedAt = last.damage().offset();
-        notices.add("Truncated " + last.name() + " at byte " + last.goodEnd() + " because of an incomplete write ("
-                + (damagedAt == last.goodEnd() ? "" : "at byte " + damagedAt + ", ")
-                + last.damage().reason() + "). Kept " + kept + " and removed the last "
-                + (file.size() - last.goodEnd()) + " bytes. "
+                ? ""
+                : ", keeping " + closing.records() + (closing.records() == 1 ? " record" : " records")
+                        + " of the incomplete batch";
+        notices.add("Truncated " + last.name() + " at byte " + last.goodEnd() + " after an interrupted write" + kept
+                + ". "
                 + (settings.fsync() == FsyncPolicy.ALWAYS
                         ? "No acknowledged writes were lost, unless the disk corrupted the file"
                         : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));

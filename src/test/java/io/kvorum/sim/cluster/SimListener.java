@@ -71,7 +71,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             saw("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
             saw("unfinished segment removed");
-        } else if (message.contains("now uses the id prefix")) {
+        } else if (message.contains("no record of one of its own writes")) {
             saw("actor renewed, others remembered more");
         } else if (message.startsWith("This node's data files are out of date")) {
             saw("values set aside");

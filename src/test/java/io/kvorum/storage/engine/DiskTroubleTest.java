@@ -88,7 +88,7 @@ class DiskTroubleTest {
         }
 
         assertThat(code(refusal)).isEqualTo(FailureCode.DISK_FULL);
-        assertThat(refusal).hasMessageContaining("8000 bytes in reserve (deletes may use half of the reserve)");
+        assertThat(refusal).hasMessageContaining("deletes need at least 4000.");
         assertThat(disk.usableBytes()).isBetween(3_000L, 4_000L);
     }
 

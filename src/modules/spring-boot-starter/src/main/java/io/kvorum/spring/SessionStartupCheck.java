@@ -61,9 +61,9 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                 context.getBeansOfType(ConfigurableSessionRepository.class).values()) {
             if (!repository.isEncrypting()) {
                 LOG.warn("Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
-                        + " hijack them. Set kvorum.session.secret to the output of \"openssl rand -base64 32\"."
-                        + " For a custom repository, pass the secret to setSecrets(). To enable encryption without"
-                        + " downtime, deploy \"none,<secret>\" to all servers, then \"<secret>\"");
+                        + " hijack them. Generate a secret with \"openssl rand -base64 32\" and put it in"
+                        + " kvorum.session.secret, or pass it to setSecrets() on a custom repository. To avoid"
+                        + " downtime, first set the value to \"none,<secret>\" on all servers, then to \"<secret>\"");
             }
         }
     }
@@ -94,8 +94,8 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                     + " @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
-                .orElse("Kvorum sessions require a servlet or WebFlux application. Remove any other session store or"
-                        + " custom webSessionManager bean");
+                .orElse("Check that this is a servlet or WebFlux application, and that it has no other session store"
+                        + " or custom webSessionManager bean");
     }
 
     static List<String> beans(ApplicationContext context, String... types) {

@@ -52,7 +52,8 @@ public final class JavaSerializer {
             if (!out.notSerializable.isEmpty()) {
                 refusals.add(String.join(", ", out.notSerializable)
                         + (out.notSerializable.size() == 1 ? " does" : " do")
-                        + " not implement java.io.Serializable. Also make sure to list your classes in " + property);
+                        + " not implement java.io.Serializable. Each stored class must be Serializable and allowed by "
+                        + property);
             }
             if (!refusals.isEmpty()) {
                 throw new InvalidClassException(String.join("; ", refusals));

@@ -70,9 +70,8 @@ public final class SessionEvents implements AutoCloseable {
             reopenAfter(SECONDS_AFTER_OUTAGE);
         } else if (failure instanceof KvorumException) {
             LOG.error(
-                    "Cannot watch the session key prefix. {}. Until this is fixed, no events are published when"
-                            + " sessions expire or change on other servers. To turn events off, set"
-                            + " kvorum.session.events.enabled=false",
+                    "Cannot publish events for sessions that expire or change on other servers. {}. Fix this error,"
+                            + " or set kvorum.session.events.enabled=false",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);
         } else {
