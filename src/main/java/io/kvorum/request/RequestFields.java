@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag differs. With `wait`, a read blocks until it changes");
+            "applies the write only if no given ETag matches. With `wait`, reads block until then");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -171,7 +171,7 @@ public final class RequestFields {
             Set.of(DELETE),
             Set.of(QUERY, BODY, FORWARD, OWN_OPERATIONS),
             Level.PROMISE_FLOOR,
-            "returns the deleted value. Only one client receives it");
+            "deletes the key and returns its value atomically");
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
