@@ -229,7 +229,7 @@ class SecuredCommandsTest extends CliTest {
     @Test
     void a_wait_ends_when_a_member_refuses() {
         assertThatThrownBy(() -> awaitMember(nodes.address("node1"), "shop"))
-                .hasMessageContaining("node1 could not be asked for its progress");
+                .hasMessageContaining("checking progress on node1 failed");
     }
 
     @Test

@@ -151,7 +151,7 @@ public final class BackupCommand extends ClientCommand {
         askOften(r.applied(
                 this::quorum,
                 "Run \"kvorum backup FILE --partial\" to back up from the available nodes",
-                cluster -> FileFailures.named("Writing to", directory, () -> {
+                cluster -> FileFailures.named("Backing up to", directory, () -> {
                     Backup added = BackupDirectory.of(directory).add(out -> backup(cluster, out), count, this::warn);
                     writeMetrics(added);
                     console().println(summary() + " to " + added.name());
@@ -242,9 +242,8 @@ public final class BackupCommand extends ClientCommand {
     /** A run outlasts a restart of the nodes. If they came back empty, it would pass for a whole backup of the former cluster. */
     private static void requireSame(Origin before, Origin after) throws IOException {
         if (before.isKnown() && after.isKnown() && !before.equals(after)) {
-            throw new IOException("the cluster id changed from " + before.id() + " to " + after.id()
-                    + " during the backup. Check that no node has lost its data, and that all --server"
-                    + " addresses belong to the same cluster");
+            throw new IOException("the cluster id changed during the backup. Check that no node has lost its data,"
+                    + " and that all --server addresses belong to the same cluster");
         }
     }
 }

@@ -69,7 +69,7 @@ final class BackupDirectory {
         List<Backup> candidates = of(typed).candidates(warning -> console.tell("warning: " + warning));
         if (candidates.size() > 1) {
             Backup.table(candidates).takeLines().forEach(console::tell);
-            throw new IOException(doubt(candidates) + ". Specify one of the files above");
+            throw new IOException(doubt(candidates) + ". Specify which of the files above to use");
         }
         return announce(typed, candidates, console).get(0);
     }
@@ -92,7 +92,7 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        String lead = paths.size() == 1 ? "the newest backup is " : doubt(backups) + ". Verifying ";
+        String lead = paths.size() == 1 ? "the newest backup is " : doubt(backups) + ". Verifying these backups: ";
         console.tell(lead + String.join(", ", paths));
         return paths;
     }
@@ -105,7 +105,7 @@ final class BackupDirectory {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "newer backups may be missing data, as the key count dropped by more than half";
+            return "the newest backup may be missing data after a sharp drop in the key count";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the backups come from different clusters, or the cluster was recreated"
@@ -237,9 +237,9 @@ final class BackupDirectory {
         if (others > 0) {
             warn.accept(
                     added.origin().isKnown()
-                            ? "backups of other or unknown clusters are never removed automatically (" + others
-                                    + " in this directory). Run \"kvorum backups list\" and delete any you no longer"
-                                    + " need"
+                            ? "found " + others + (others == 1 ? " backup" : " backups")
+                                    + " that may belong to another cluster. Such backups are never removed"
+                                    + " automatically. Run \"kvorum backups list\" and delete any you no longer need"
                             : "old backups were not removed, because the node did not report its cluster id."
                                     + " Upgrade the nodes. Until then, delete old backups manually");
         }

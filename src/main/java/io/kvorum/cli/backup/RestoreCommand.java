@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys. Uses conditional writes, so later reads and writes of these keys"
-                    + " need a majority of replicas, regardless of quorum.")
+            description = "Restore only keys that do not exist. From then on, reading or writing these keys needs a"
+                    + " majority of replicas, even if R or W is lower.")
     private boolean missingOnly;
 
     @Option(

@@ -165,10 +165,9 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after losing a majority of the nodes that vote on them. The current"
-                        + " members take over.",
-                "Stop all removed nodes first, and never restart them with their old data. If one is running,"
-                        + " conflicting writes could both succeed."
+                "Resume conditional writes after a majority of the nodes has been lost for good.",
+                "First stop every node that is no longer a member, and never restart it with its old data."
+                        + " Otherwise, two conflicting writes could both succeed."
             },
             exitCodeList = {
                 "0:the current members are the Paxos voters",

@@ -136,7 +136,7 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but " + member.getString("id") + " could not be asked for its progress. "
+                        "The change was made, but checking progress on " + member.getString("id") + " failed: "
                                 + failure.detail());
             }
         }

@@ -31,9 +31,8 @@ import picocli.CommandLine.Option;
         name = "set",
         description = {
             "Change N, W, R, zones or members without downtime.",
-            "Keys are copied to their new replicas before the layout switches. The command is safe"
-                    + " to repeat. All nodes must be up, and new nodes must be started with --join."
-                    + " With --wait, the command retries until all nodes are ready."
+            "All nodes must be up, and new nodes must be started with --join. With --wait, the command retries until"
+                    + " they are ready. It is safe to repeat."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -87,8 +86,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "For deployment scripts: do nothing if --keep includes every node listed in FILE"
-                    + " (id=host:port,...). Also does nothing if FILE is missing from an existing directory.")
+            description = "File that lists the deployed nodes (id=host:port,...). The change is skipped if --keep"
+                    + " includes all of them, or if the file has not been created yet.")
     private String peersFile;
 
     @Option(

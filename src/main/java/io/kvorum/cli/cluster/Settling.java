@@ -99,8 +99,8 @@ final class Settling {
     String conclusion(String safe) {
         return hindrances.isEmpty()
                 ? "all members have received their keys; " + safe
-                : "all members have received their keys, but conditional writes are blocked."
-                        + " Keep all nodes running for now, including any that were removed. "
+                : "all keys were copied, but it is not yet safe to stop any node, even a removed one."
+                        + " Conditional writes are blocked. "
                         + String.join(" ", hindrances);
     }
 

@@ -12,8 +12,8 @@ public final class ExitStatusHelp {
                     + " as \"status 502\", the write may have been applied. With any other code, nothing was written and"
                     + " it is safe to retry";
     public static final String CHANGE_UNFINISHED =
-            "5:the cluster is unavailable, the outcome is unknown, or the change was accepted but --wait timed out"
-                    + " (still_waiting). Do not stop a node or make another change yet";
+            "5:the cluster is unavailable, the outcome is unknown, or --wait timed out (still_waiting). The change may"
+                    + " still be running. Do not stop a node or make another change until it has finished";
     public static final String ACCOUNTS_FILE = "1:the accounts file cannot be read or written, or is malformed";
     public static final String NO_OUTPUT = "1:the output could not be written";
 

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes count one copy of each live key and value. Quota usage is measured on the responding"
-                    + " node and includes metadata, tombstones and expired values.",
+            "%nSizes are for live keys and values, before replication. Quota usage is measured on the responding"
+                    + " node and also includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",

@@ -126,7 +126,7 @@ final class JsonHead {
             if (isInArray || isFollowed) {
                 return FileFormat.CONSUL;
             }
-            throw ambiguous("a single Consul key", FileFormat.CONSUL);
+            throw ambiguous("one Consul key", FileFormat.CONSUL);
         }
         if (isInArray) {
             return FileFormat.RECORDS;
@@ -144,7 +144,7 @@ final class JsonHead {
             return FileFormat.ETCD;
         }
         if (hasEtcdHeader || within(EtcdItems.ARRAY).contains("key")) {
-            throw ambiguous("the output of etcdctl", FileFormat.ETCD);
+            throw ambiguous("etcdctl output", FileFormat.ETCD);
         }
         Set<String> first = within("keys");
         boolean isListed = first.contains("key") && (first.contains("timestamp") || first.contains("siblings"));
@@ -152,7 +152,7 @@ final class JsonHead {
             return FileFormat.LIST;
         }
         if (first.contains("key")) {
-            throw ambiguous("a listing with a \"keys\" array", FileFormat.LIST);
+            throw ambiguous("\"kvorum list\" output", FileFormat.LIST);
         }
         return null;
     }
@@ -170,7 +170,7 @@ final class JsonHead {
         boolean mayBeRecord =
                 hasOnlyOwn ? has("key") || !isComplete : hasLike("key") && hasLike("val|value|valuebase64|siblings");
         if (mayBeRecord && members.size() <= MOST_MEMBERS) {
-            throw ambiguous("a single key and its value", FileFormat.RECORDS);
+            throw ambiguous("one key-value record", FileFormat.RECORDS);
         }
         return FileFormat.OBJECT;
     }
@@ -181,7 +181,7 @@ final class JsonHead {
     }
 
     private static IOException ambiguous(String reading, FileFormat format) {
-        return new IOException("the format is ambiguous. Use --format " + format + " if the file is " + reading
-                + ", or --format " + FileFormat.OBJECT + " if each top-level field is a key to import");
+        return new IOException("the format is ambiguous. Use --format " + format + " to import the file as " + reading
+                + ", or --format " + FileFormat.OBJECT + " to import each top-level field as a key");
     }
 }

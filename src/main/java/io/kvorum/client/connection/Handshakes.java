@@ -70,7 +70,7 @@ public final class Handshakes {
             return refusal;
         }
         String detail = refusal.detail()
-                + ". Client certificates work only over https and must be issued by a CA in the node's"
+                + ". A client certificate is ignored unless it is sent over https and issued by a CA in the node's"
                 + " tls.authoritiesFile or tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),

@@ -78,7 +78,7 @@ class WaitOptionTest extends CliTest {
 
         assertThat(left.exit()).isZero();
         assertThat(left.err())
-                .contains("Keep all nodes running", "including any that were removed", "Add a node.")
+                .contains("not yet safe to stop any node", "even a removed one", "Add a node.")
                 .doesNotContain("can now stop");
     }
 

@@ -152,7 +152,7 @@ class FormatsTest {
             })
     void an_object_that_can_be_read_in_two_ways_is_refused_until_the_format_is_named(String file) throws IOException {
         assertThatThrownBy(() -> read(file))
-                .hasMessageEndingWith(" or --format object if each top-level field is a key to import");
+                .hasMessageEndingWith(" or --format object to import each top-level field as a key");
         assertThat(read(file, FileFormat.OBJECT)).isNotEmpty().allMatch(put -> put.startsWith("{\"key\":"));
     }
 
