@@ -36,8 +36,8 @@ public final class Accounts {
 
     private static void requireFirst(Account before, Account account, String what) {
         if (before != null) {
-            throw new IllegalArgumentException("the accounts " + before.name() + " and " + account.name()
-                    + " have the same " + what + "; keep one of them");
+            throw new IllegalArgumentException("accounts \"" + before.name() + "\" and \"" + account.name()
+                    + "\" have the same " + what + "; keep one of them");
         }
     }
 

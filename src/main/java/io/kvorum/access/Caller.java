@@ -99,9 +99,10 @@ public record Caller(Kind kind, String name, Rights rights) {
      * @param more the rest of the sentence
      */
     public KvorumException lacks(String right, String more) {
+        String who = kind == Kind.NODE ? "Node " + name : "Account \"" + name + "\"";
         return new KvorumException(
                 FailureCode.FORBIDDEN,
-                (kind == Kind.NODE ? "Node " : "The account ") + name + " lacks the " + right + " permission" + more,
+                who + " does not have " + right + " permission" + more,
                 Map.of("right", right));
     }
 

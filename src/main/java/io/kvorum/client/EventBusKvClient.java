@@ -128,7 +128,7 @@ final class EventBusKvClient extends AbstractKvClient {
                 return parser.apply(reply);
             }
         } catch (RuntimeException e) {
-            throw notDone(write, "The reply from event bus address " + address + " is not a Kvorum response", e);
+            throw notDone(write, "Invalid reply from event bus address " + address, e);
         }
         throw Answers.failure(error, FailureCode.INTERNAL.status(), write, null);
     }

@@ -92,7 +92,7 @@ public final class KeyStream implements ReadStream<KeyEntry> {
     @Override
     public KeyStream fetch(long amount) {
         if (amount < 0) {
-            throw new IllegalArgumentException("The amount to fetch must not be negative, got " + amount);
+            throw new IllegalArgumentException("The number of keys to fetch must not be negative, got " + amount);
         }
         return then(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
     }

@@ -75,8 +75,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining, which will increase the replication factor. To keep the factor at"
-                            + " 1, run \"kvorum cluster set --n 1\". To follow the join, run \"kvorum cluster status\"");
+                            + " is already joining. The replication factor will rise as the cluster grows; to keep it"
+                            + " at 1, run \"kvorum cluster set --n 1\". To check progress, run \"kvorum cluster"
+                            + " status\"");
         }
     }
 

@@ -229,7 +229,7 @@ class SecuredCommandsTest extends CliTest {
     @Test
     void a_wait_ends_when_a_member_refuses() {
         assertThatThrownBy(() -> awaitMember(nodes.address("node1"), "shop"))
-                .hasMessageContaining("checking progress on node1 failed");
+                .hasMessageContaining("its progress could not be checked on node1");
     }
 
     @Test

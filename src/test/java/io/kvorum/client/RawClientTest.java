@@ -111,7 +111,7 @@ class RawClientTest {
                 RawClient.http(vertx, KvClientOptions.of(node.endpoint()).maxAnswerBytes(2_000));
         node.override(request -> request.response().setChunked(true).write(Buffer.buffer(new byte[2_001])));
         assertThat(failure(modest.metrics(), UnavailableException.class))
-                .hasMessageContaining("longer than 2000 bytes");
+                .hasMessageContaining("larger than 2000 bytes");
         await(modest.close());
     }
 

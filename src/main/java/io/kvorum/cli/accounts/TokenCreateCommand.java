@@ -121,7 +121,7 @@ public final class TokenCreateCommand implements Runnable {
                 throw new CliException(
                         Exit.CONFLICT,
                         "account_exists",
-                        "The account \"" + name + "\" already exists in " + file.path()
+                        "Account \"" + name + "\" already exists in " + file.path()
                                 + ". Choose another name, or first run \"kvorum token revoke " + name + "\"");
             }
             requireFreeSubject(before, account);
@@ -137,7 +137,7 @@ public final class TokenCreateCommand implements Runnable {
     private void requireFreeCommonName(Accounts before, Account account) {
         Account other = commonName == null ? null : before.ofCertificate(commonName);
         if (other != null && !other.name().equals(name) && !other.name().equals(account.retiredName())) {
-            throw new IllegalArgumentException("No account was created. The account \"" + other.name()
+            throw new IllegalArgumentException("No account was created. Account \"" + other.name()
                     + "\" already uses this common name. Choose another common name");
         }
     }
@@ -149,7 +149,7 @@ public final class TokenCreateCommand implements Runnable {
             throw new CliException(
                     Exit.CONFLICT,
                     "account_exists",
-                    "The account \"" + other.name()
+                    "Account \"" + other.name()
                             + "\" already uses this JWT subject. Choose another subject, or revoke and recreate \""
                             + other.name() + "\"");
         }
@@ -227,16 +227,17 @@ public final class TokenCreateCommand implements Runnable {
     }
 
     private void explain(Account account, Path file, boolean isFirst) {
-        console.tell("Created account " + name
+        console.tell("Created account \"" + name + "\""
                 + (account.expires() == null
                         ? ", which never expires. "
                         : ", which expires at " + account.expires() + ". ")
                 + howToLogIn());
         if (read.contains("")) {
-            console.tell("Account " + name + " can read ALL keys, because the --read prefix is empty.");
+            console.tell("Account \"" + name + "\" can read ALL keys, because the --read prefix is empty.");
         }
         if (write.contains("")) {
-            console.tell("Account " + name + " can write and delete ALL keys, because the --write prefix is empty.");
+            console.tell(
+                    "Account \"" + name + "\" can write and delete ALL keys, because the --write prefix is empty.");
         }
         console.tell("Copy " + file + " to each node"
                 + (isFirst

@@ -209,10 +209,9 @@ public final class BackupCommand extends ClientCommand {
             throw new CliException(
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
-                    "A backup must read all keys" + Writing.under(prefix)
-                            + ", but this account can read only some of them. Use an account created with --read '"
-                            + prefix
-                            + "', or limit the backup with --prefix");
+                    "This account can read only some of the keys" + Writing.under(prefix)
+                            + ". Use an account created with --read '" + prefix
+                            + "', or choose a narrower --prefix");
         });
         if (partial) {
             cluster.acceptTooFewReplicas();

@@ -92,7 +92,9 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        String lead = paths.size() == 1 ? "the newest backup is " : doubt(backups) + ". Verifying these backups: ";
+        String lead = paths.size() == 1
+                ? "the newest backup is "
+                : doubt(backups) + ". Verifying " + paths.size() + " backups: ";
         console.tell(lead + String.join(", ", paths));
         return paths;
     }
@@ -105,7 +107,7 @@ final class BackupDirectory {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "the newest backup may be missing data after a sharp drop in the key count";
+            return "the newest backup has far fewer keys than an earlier one and may be incomplete";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the backups come from different clusters, or the cluster was recreated"

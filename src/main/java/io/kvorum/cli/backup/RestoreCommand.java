@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Restore keys from a backup into a running cluster.",
         exitCodeList = {
             "0:all requested keys were written, except expired ones",
-            "1:the backup is corrupt or unreadable, no backup could be chosen from the directory, or some"
+            "1:the backup is corrupt or unreadable, no suitable backup was found in the directory, or some"
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only keys that do not exist. From then on, reading or writing these keys needs a"
-                    + " majority of replicas, even if R or W is lower.")
+            description = "Restore only missing keys. Keys restored this way will always require a majority of"
+                    + " replicas for reads and writes, even if R or W is lower.")
     private boolean missingOnly;
 
     @Option(
@@ -158,8 +158,10 @@ public final class RestoreCommand extends ClientCommand {
         if (dryRun) {
             return "Nothing was written";
         }
-        return "The remaining keys were not restored. Rerun with " + (missingOnly ? "the same options" : "--overwrite")
-                + " to start from the beginning";
+        return "The remaining keys were not restored. To finish, run the command again"
+                + (missingOnly
+                        ? ". It starts from the beginning and skips keys that already exist"
+                        : " with --overwrite. It starts from the beginning");
     }
 
     private String forecast(ImportRun run) {

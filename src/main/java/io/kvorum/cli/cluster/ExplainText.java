@@ -18,7 +18,9 @@ final class ExplainText {
         parts.add(answer.getString("summary"));
         parts.add(replicas(answer));
         parts.add(notes(answer));
-        parts.add(walk("Ring order from the key's hash " + answer.getLong("hash"), answer.getJsonObject("present")));
+        parts.add(walk(
+                "Nodes in ring order, starting at the key's hash (" + answer.getLong("hash") + ")",
+                answer.getJsonObject("present")));
         if (answer.getJsonObject("next") != null) {
             parts.add(walk("After the layout change", answer.getJsonObject("next")));
         }

@@ -47,22 +47,24 @@ final class LayoutNotes {
             }
         }
         return byFailures.entrySet().stream()
-                .map(group -> subject(group.getValue()) + " can tolerate " + group.getKey() + ".")
+                .map(group -> group.getKey() + operations(group.getValue()) + ".")
                 .toList();
     }
 
+    /** The sentence up to the names of the requests. */
     private static String failures(JsonObject tolerance) {
         int nodes = tolerance.getInteger("nodes");
         if (nodes == 0) {
-            return "no further failures";
+            return "Any further node failure can interrupt ";
         }
         Boolean zone = tolerance.getBoolean("zone");
-        return (nodes == 1 ? "one more node failure" : nodes + " more node failures")
-                + (zone == null ? "" : zone ? ", or the loss of one zone" : ", but not necessarily the loss of a zone");
+        return "The cluster can lose " + (nodes == 1 ? "one node" : nodes + " nodes")
+                + (zone == null ? "" : zone ? ", or one zone," : ", but not necessarily a whole zone,")
+                + " and still serve ";
     }
 
-    private static String subject(List<String> requests) {
-        String all = LayoutText.listed(requests);
-        return Character.toUpperCase(all.charAt(0)) + all.substring(1);
+    private static String operations(List<String> requests) {
+        boolean isAll = REQUESTS.stream().allMatch(kind -> requests.containsAll(kind.getValue()));
+        return isAll ? "all operations" : LayoutText.listed(requests);
     }
 }

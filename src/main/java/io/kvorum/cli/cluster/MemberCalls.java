@@ -133,11 +133,15 @@ final class MemberCalls {
             if (isSilent.test(member.getString("id"))
                     && failures.get(member.getString("address")) instanceof KvClientException failure
                     && isLasting(failure)) {
+                String why = failure.status() == FailureCode.UNAUTHENTICATED.status()
+                        ? "Authentication failed. Check your credentials and that every node has the current"
+                                + " accounts file"
+                        : failure.detail();
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but checking progress on " + member.getString("id") + " failed: "
-                                + failure.detail());
+                        "The change was made, but its progress could not be checked on " + member.getString("id") + ". "
+                                + why);
             }
         }
     }

@@ -62,16 +62,17 @@ final class MoveWait {
             }
             members.requireAccess(id -> newest == null);
             String now = state == State.UNHEARD
-                    ? "The nodes have not seen the change yet, or are not responding"
+                    ? "Some nodes have not received it yet or are not responding"
                     : detail(newest.getValue());
             if (waiting.isOver()) {
-                throw waiting.overdue("The change was accepted and will continue. " + now);
+                throw waiting.overdue("The change was accepted and is still in progress. " + now);
             }
             String summary = state == State.WANTED && newest.getValue().getValue("next") != null
                     ? summary(members.client(newest.getKey()))
                     : null;
             if (summary == null) {
-                waiting.pause("waiting: " + now, !now.equals(before));
+                String lead = state == State.UNHEARD ? "waiting for the nodes to confirm the change. " : "waiting: ";
+                waiting.pause(lead + now, !now.equals(before));
             } else {
                 waiting.progress(summary, !now.equals(before));
             }

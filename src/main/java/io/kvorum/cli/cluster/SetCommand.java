@@ -86,8 +86,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File that lists the deployed nodes (id=host:port,...). The change is skipped if --keep"
-                    + " includes all of them, or if the file has not been created yet.")
+            description = "File listing the deployed nodes (id=host:port,...). With --keep, do nothing unless the"
+                    + " file exists and lists a node that --keep omits.")
     private String peersFile;
 
     @Option(

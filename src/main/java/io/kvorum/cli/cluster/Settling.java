@@ -99,8 +99,8 @@ final class Settling {
     String conclusion(String safe) {
         return hindrances.isEmpty()
                 ? "all members have received their keys; " + safe
-                : "all keys were copied, but it is not yet safe to stop any node, even a removed one."
-                        + " Conditional writes are blocked. "
+                : "all keys were copied, but do not stop any node yet. Conditional writes are blocked, and even a"
+                        + " removed node may be needed to unblock them. "
                         + String.join(" ", hindrances);
     }
 

@@ -119,9 +119,9 @@ public final class StatusCommand extends ClientCommand {
         StringBuilder lines = new StringBuilder();
         for (Object member : status.getJsonArray("nodes", new JsonArray())) {
             JsonObject node = (JsonObject) member;
-            String detail = clockFault(node);
-            if (detail != null) {
-                lines.append("%n%nWarning for %s: %s".formatted(node.getString("id"), detail));
+            String warning = clockFault(node);
+            if (warning != null) {
+                lines.append("%n%n%s".formatted(warning));
             }
         }
         return lines.toString();
@@ -130,10 +130,12 @@ public final class StatusCommand extends ClientCommand {
     /** Null when there is none. A member that refuses the time in a signature tells no status, only that refusal. */
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
-        return silence != null && silence.contains("set the clocks")
-                ? "The node cannot communicate with the node you queried because their clocks differ too much."
-                        + " Synchronize the clocks (check NTP)."
-                : node.getJsonObject("clock", new JsonObject()).getString("detail");
+        if (silence != null && silence.contains("set the clocks")) {
+            return "Warning: " + node.getString("id") + " cannot communicate with the node you queried because their"
+                    + " clocks differ too much. Synchronize the clocks (check NTP).";
+        }
+        String detail = node.getJsonObject("clock", new JsonObject()).getString("detail");
+        return detail == null ? null : "Warning for " + node.getString("id") + ": " + detail;
     }
 
     /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */

@@ -52,7 +52,7 @@ public final class ListCommand extends ClientCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Print keys that share a prefix ending in TEXT as one entry.")
+            description = "Group keys by their prefix up to the next TEXT, and print each group as one entry.")
     private String delimiter;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to print.")

@@ -68,7 +68,10 @@ public final class PutCommand extends ClientCommand {
     @Option(names = "--raw-value", description = "Treat VALUE literally, even if it is \"-\" or begins with \"@\".")
     private boolean rawValue;
 
-    @Option(names = "--type", paramLabel = "TYPE", description = "Store the bytes as they are, with this content type.")
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "Content type of the value. The value is stored as raw bytes, without parsing.")
     private String type;
 
     @Option(

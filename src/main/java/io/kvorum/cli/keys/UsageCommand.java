@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "usage",
         description = "Show which prefixes and keys use the most space, and how full the quotas are.",
         exitCodeList = {
-            "0:the usage was printed, even if there are no keys",
+            "0:success, even if there are no keys",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "4:a node runs an older version that does not support listing keys",

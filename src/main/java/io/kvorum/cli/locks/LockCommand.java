@@ -95,8 +95,8 @@ public final class LockCommand extends ClientCommand {
     @Option(
             names = "--at-least",
             paramLabel = "TIME",
-            description = "Keep the lock for at least this long. If the command exits or fails sooner, \"kvorum"
-                    + " lock\" returns and the lock expires later.")
+            description = "Hold the lock for at least TIME. If the command finishes earlier, \"kvorum lock\""
+                    + " returns immediately, but the lock stays held until TIME has elapsed.")
     private String atLeast;
 
     @Option(

@@ -73,7 +73,8 @@ public final class Signals {
         try {
             install(signal, handler);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot remove kvorum's " + signal + " handler", e);
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IllegalStateException("Failed to unregister the " + signal + " handler: " + cause, e);
         }
     }
 

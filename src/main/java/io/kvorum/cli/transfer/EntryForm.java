@@ -104,8 +104,9 @@ final class EntryForm {
     /** @param members all but the key, each as JSON */
     static String put(String key, Map<String, String> members) throws NotReadable {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
-            String hint =
-                    members.containsKey("bytes") ? ". Run \"kvorum list\" with --values to include the values" : "";
+            String hint = members.containsKey("bytes")
+                    ? ". If the input came from \"kvorum list\", regenerate it with --values"
+                    : "";
             throw new NotReadable("missing field \"value\" or \"valueBase64\"" + hint);
         }
         String spelling = RawJson.text(members.get(SPELLING));

@@ -48,7 +48,7 @@ public final class Answers {
     public static GetResult get(JsonObject answer, Documents documents) {
         List<SiblingView> siblings = siblings(answer, documents);
         if (siblings.isEmpty()) {
-            throw new IllegalArgumentException("The response contains no value for the key");
+            throw new IllegalArgumentException("The response is malformed: the value is missing");
         }
         return read(required(answer, "key"), siblings, answer);
     }

@@ -73,7 +73,7 @@ public final class BufferedWatchStream implements WatchStream, Closeable {
     @Override
     public WatchStream fetch(long amount) {
         if (amount < 0) {
-            throw new IllegalArgumentException("The amount to fetch must not be negative, got " + amount);
+            throw new IllegalArgumentException("The number of events to fetch must not be negative, got " + amount);
         }
         return then(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
     }

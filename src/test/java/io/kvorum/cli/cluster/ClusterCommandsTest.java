@@ -181,8 +181,9 @@ class ClusterCommandsTest extends CliTest {
                         "Layout: n=3 w=3 r=2, zones on, 2 members.",
                         "Change: about to move.",
                         "It does not fit.",
-                        "Reads, listings and conditional writes can tolerate one more node failure, or the loss of one zone.",
-                        "Writes can tolerate no further failures.",
+                        "The cluster can lose one node, or one zone, and still serve reads, listings and"
+                                + " conditional writes.",
+                        "Any further node failure can interrupt writes.",
                         "",
                         "Warning: Mind the zones.");
     }
@@ -251,7 +252,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
 
         assertThat(run("cluster", "status").succeeded().out())
-                .contains("Warning for node-two: The node cannot communicate", "their clocks differ too much");
+                .contains("Warning: node-two cannot communicate", "their clocks differ too much");
     }
 
     @Test

@@ -28,7 +28,7 @@ class GrowingCommandsTest extends CliTest {
             Map<String, String> first = Map.of("KVORUM_SERVER", nodes.address("node1"));
 
             Futures.await(nodes.joining("node2", "node1"));
-            awaitStatus(first, "node2  joining", "1 copy; start one more node", "can tolerate no further failures");
+            awaitStatus(first, "node2  joining", "1 copy; start one more node", "Any further node failure can");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 1", "kvorum_nodes_joining 1");
             assertThat(run(first, "cluster", "set", "--members", "node1,node2")
@@ -37,9 +37,7 @@ class GrowingCommandsTest extends CliTest {
                     .contains("n=3 needs 3 members");
 
             nodes.join("node3", "node1");
-            awaitStatus(
-                    first,
-                    "3 members.\nReads, listings, writes and conditional writes can tolerate one more node failure.");
+            awaitStatus(first, "3 members.\nThe cluster can lose one node and still serve all operations.");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 0", "kvorum_nodes_joining 0");
         }

@@ -188,7 +188,7 @@ class SetCommandTest extends CliTest {
         Outcome outcome = run("cluster", "set", "--n", "2", "--wait-seconds", "1");
 
         assertThat(outcome.err())
-                .endsWith("after 1 s. The change was accepted and will continue. The switch waits for a"
+                .endsWith("after 1 s. The change was accepted and is still in progress. The switch waits for a"
                         + " (still_waiting)\n");
         assertThat(outcome.exit()).isEqualTo(5);
     }

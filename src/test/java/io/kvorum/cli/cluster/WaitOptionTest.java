@@ -78,7 +78,7 @@ class WaitOptionTest extends CliTest {
 
         assertThat(left.exit()).isZero();
         assertThat(left.err())
-                .contains("not yet safe to stop any node", "even a removed one", "Add a node.")
+                .contains("do not stop any node yet", "even a removed node", "Add a node.")
                 .doesNotContain("can now stop");
     }
 

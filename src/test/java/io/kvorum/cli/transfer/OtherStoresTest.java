@@ -76,7 +76,7 @@ class OtherStoresTest {
                 .singleElement()
                 .asString()
                 .startsWith("1: key \"a\": ")
-                .endsWith("--values to include the values");
+                .endsWith("regenerate it with --values");
     }
 
     @Test

@@ -154,7 +154,7 @@ class HttpWatchTest {
         HeardEvents heard = new HeardEvents(stream);
         first.next().raw("retry: 1000\n\n").awaitHangUp();
 
-        assertThat(heard.next().problem()).hasMessageContainingAll(first.endpoint(), "a proxy is buffering");
+        assertThat(heard.next().problem()).hasMessageContainingAll(first.endpoint(), "no proxy is buffering");
         assertThat(second.next().uri()).contains("watch=true");
         stream.close();
         await(transport.close());

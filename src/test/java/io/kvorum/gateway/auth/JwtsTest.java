@@ -397,7 +397,7 @@ class JwtsTest {
             assertThat(metrics(api, signed(rsa, claims())).status()).isEqualTo(200);
             assertThat(metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "cart")))
                             .text())
-                    .contains("The account cart lacks the monitor permission");
+                    .contains("Account \\\"cart\\\" does not have monitor permission");
             RawHttp.Answer revoked = metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "old")));
             assertThat(revoked.text()).contains("Account old has been revoked");
             assertThat(revoked.header("WWW-Authenticate")).isEqualTo(INVALID_TOKEN);
