@@ -41,8 +41,8 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("The \"done\" timestamp (" + done.millis()
-                    + ") must be earlier than the timestamp in \"id\" ("
+            throw invalid("\"done\" (" + done.millis() + ") marks all writes up to that time as finished,"
+                    + " so it must be earlier than the timestamp in this write's \"id\" ("
                     + id.birth().millis() + ")");
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {

@@ -78,7 +78,7 @@ public record ETags(List<String> tags) {
         Matcher element = ELEMENT.matcher(text);
         do {
             if (!element.lookingAt() || tags.size() == MOST_TAGS) {
-                throw malformed(name, text);
+                throw tags.size() == MOST_TAGS ? tooMany(name) : malformed(name, text);
             }
             boolean isQuoted = element.group(1) != null;
             String tag = element.group(isQuoted ? 1 : 2);
@@ -113,8 +113,13 @@ public record ETags(List<String> tags) {
         return usual;
     }
 
+    private static KvorumException tooMany(String name) {
+        return new KvorumException(
+                FailureCode.INVALID_REQUEST, name + " must not list more than " + MOST_TAGS + " ETags");
+    }
+
     private static KvorumException malformed(String name, String text) {
-        String found = text.length() > MOST_SHOWN ? text.length() + " characters" : text;
+        String found = text.length() > MOST_SHOWN ? "a malformed value of " + text.length() + " characters" : text;
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 name + " must be \"*\" or a list of 1 to " + MOST_TAGS

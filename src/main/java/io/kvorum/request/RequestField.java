@@ -120,9 +120,8 @@ public final class RequestField<T> {
         if (isIn(Place.OWN_OPERATIONS) && !isOn(operation)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "\"" + name + "\" is only valid on a "
-                            + operations.iterator().next()
-                            + " of a single key (alone or in a batch); nothing was changed");
+                    "\"" + name + "\" can only be used with "
+                            + operations.iterator().next() + "; nothing was changed");
         }
     }
 

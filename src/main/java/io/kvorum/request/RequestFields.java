@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "applies the write only if no given ETag matches. With `wait`, reads block until then");
+            "writes only if the current ETag is not listed. With `wait`, reads block until it changes");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -176,12 +176,12 @@ public final class RequestFields {
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
             ofAttempt(
-                    "a Unix time in milliseconds, a dash and up to 64 random characters, like `1763846033123-x7k2m9q4w1zp`",
+                    "`<Unix time in ms>-<up to 64 random characters>`, like `1763846033123-x7k2m9q4w1zp`",
                     WriteId::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "makes the write [safe to repeat](#repeating-a-write)");
+            "unique ID that makes [retries safe](#repeating-a-write)");
 
     public static final RequestField<HybridTimestamp> DONE = new RequestField<>(
             "done",
@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "the client promises to stop retrying this key's writes begun by the given time");
+            "lets the server forget this key's write IDs up to this time; never retry them");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -277,7 +277,7 @@ public final class RequestFields {
             "limit",
             new RequestType<>(
                     Kind.NUMBER,
-                    "1 or more",
+                    "a positive integer",
                     (key, name, said) -> RequestRules.limit(name, (Long) said),
                     (key, limit) -> limit),
             Set.of(LIST),
@@ -336,15 +336,15 @@ public final class RequestFields {
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "sends the current values first");
+            "whether to send current values before changes");
 
     public static final RequestField<String> SINCE = new RequestField<>(
             "since",
-            RequestType.plain(Kind.TEXT, "an earlier event's id"),
+            RequestType.plain(Kind.TEXT, "an event ID"),
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "resumes after this event; `Last-Event-ID` overrides it");
+            "the event to resume after; `Last-Event-ID` overrides it");
 
     /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);

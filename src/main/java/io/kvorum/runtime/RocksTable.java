@@ -234,7 +234,7 @@ final class RocksTable implements Table {
     }
 
     private static DiskFullException noRoom(Throwable cause) {
-        return new DiskFullException("Not enough disk space for the disk engine (RocksDB). Free up some space", cause);
+        return new DiskFullException("RocksDB does not have enough disk space. Free up some space", cause);
     }
 
     @Override

@@ -40,7 +40,8 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
      */
     public static HybridTimestamp of(long millis, int logical) {
         if (!isValid(millis, logical)) {
-            throw new IllegalArgumentException("Timestamp out of range: " + millis + " ms and counter " + logical);
+            throw new IllegalArgumentException(
+                    "Timestamp out of range (millis=" + millis + ", counter=" + logical + ")");
         }
         return new HybridTimestamp(pack(millis, logical));
     }

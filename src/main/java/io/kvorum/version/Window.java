@@ -39,10 +39,8 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "The write missed its deadline by " + (time.millis() - to.millis())
-                            + " ms, so this attempt was not applied."
-                            + " The deadline is the end of the time range in \"window\"."
-                            + " Retry with a range that starts after the old one ends");
+                    "This attempt was not applied because its \"window\" ended " + (time.millis() - to.millis())
+                            + " ms ago. Retry with a new \"window\" that starts after that one ends");
         }
     }
 

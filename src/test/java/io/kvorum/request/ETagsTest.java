@@ -50,6 +50,6 @@ class ETagsTest {
     void a_list_holds_64_of_the_longest_tags_and_no_more() {
         String longest = "n".repeat(64) + "@" + "f".repeat(16) + ":" + Long.MAX_VALUE + ",";
         assertThat(ETags.ofIfMatch(longest.repeat(64)).tags()).hasSize(64);
-        assertThatThrownBy(() -> ETags.ofIfMatch(longest.repeat(65))).hasMessageEndingWith("characters");
+        assertThatThrownBy(() -> ETags.ofIfMatch(longest.repeat(65))).hasMessageEndingWith("more than 64 ETags");
     }
 }

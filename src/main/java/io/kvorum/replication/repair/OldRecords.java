@@ -118,8 +118,8 @@ public final class OldRecords {
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "Rejected an old value from a node that is no longer a member, because the key may"
-                            + " have been deleted since");
+                    "The replica rejected the write because the node that sent it is no longer a member and may have"
+                            + " stale data. Send the request to a current member");
         }
         return engine.merge(record);
     }

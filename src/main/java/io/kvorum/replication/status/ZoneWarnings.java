@@ -27,10 +27,10 @@ public final class ZoneWarnings {
         List<String> warnings = new ArrayList<>();
         for (String id : ring.nodes()) {
             if (named.containsKey(id) && !named.get(id).equals(placed.get(id))) {
-                warnings.add(id + " has node.zone=" + named.get(id) + ", but "
+                warnings.add(id + " is configured with node.zone=" + named.get(id) + ", but "
                         + (placed.containsKey(id)
-                                ? "is in " + placed.get(id) + " in the current layout. Correct"
-                                : "has no zone in the current layout. Remove")
+                                ? "the cluster has it assigned to " + placed.get(id) + ". Correct"
+                                : "the cluster has not assigned it to a zone. Remove")
                         + " node.zone, or run " + COMMAND + " to use the new zone and rebalance.");
             }
         }
@@ -42,9 +42,10 @@ public final class ZoneWarnings {
         List<String> holdingVoters =
                 holding(ring.nodes(), placed, (ring.nodes().size() + 1) / 2).toList();
         if (!holdingVoters.isEmpty()) {
-            warnings.add(
-                    "At least half of the voting nodes are in one zone: " + String.join(", ", holdingVoters)
-                            + ". If that zone goes down, a membership change would block conditional writes. Add nodes in other zones.");
+            warnings.add("At least half of the voting nodes are in zone "
+                    + String.join(", and the rest are in zone ", holdingVoters)
+                    + ". If you add or remove a node while " + (holdingVoters.size() == 1 ? "that" : "either")
+                    + " zone is down, conditional writes will be blocked. Add nodes in other zones.");
         }
         return warnings;
     }

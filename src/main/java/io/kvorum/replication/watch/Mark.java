@@ -223,8 +223,8 @@ final class Mark {
             int required = layout.spec().monotonicR();
             result.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Too few members are available for the watch: each key needs " + required + " of its replicas, but "
-                            + (answered.isEmpty() ? "no member" : "only " + NodeNames.listed(answered.keySet()))
+                    "Too few replicas are available for the watch: needed " + required + " for each key, but "
+                            + (answered.isEmpty() ? "none" : "only " + NodeNames.listed(answered.keySet()))
                             + " responded successfully"
                             + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));

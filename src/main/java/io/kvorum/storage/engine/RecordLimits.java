@@ -100,7 +100,7 @@ final class RecordLimits {
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "This replica rejected an old write that could restore a deleted key."
+                "This replica rejected the write because it is so old that it could resurrect a deleted key."
                         + " Writes with timestamps at or before " + floorMillis + " must be conditional");
     }
 

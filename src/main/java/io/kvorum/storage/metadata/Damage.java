@@ -3,7 +3,6 @@ package io.kvorum.storage.metadata;
 import io.kvorum.port.Tables;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
-import io.kvorum.version.MalformedRecordException;
 
 /**
  * The first place of a file that does not read as it should.
@@ -22,12 +21,12 @@ public record Damage(String file, long offset, String reason, String proof) {
         return proof != null;
     }
 
-    /** The refusal to start, with the ways out. The proof is in the cause, for the debug log. */
+    /** The refusal to start, with the ways out. */
     public StorageException refusal() {
         return new StorageException(
                 Kind.CORRUPT,
-                file + " is corrupt at byte " + offset + ": " + reason + ". " + WAYS_OUT,
-                MalformedRecordException.content("Not an interrupted write, because " + proof));
+                file + " is corrupt at byte " + offset + ": " + reason + ". This is not a torn write: " + proof + ". "
+                        + WAYS_OUT);
     }
 
     /** What an operator is told of a damaged table, with the ways out. */

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** Drives a recovery: its steps on the background, its progress on the owner's loop. */
 public final class Opening {
     private static final String MEMORY_REMEDY =
-            "give the node more memory by raising its container limit or -Xmx, then restart it. No data is lost";
+            "raise the node's container memory limit or -Xmx, then restart it. No data has been lost";
 
     private final Background background;
     private final Recovery recovery;
@@ -51,11 +51,9 @@ public final class Opening {
     private void warnOfMemory(Recovery.Progress progress) {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
-            listener.notice("The in-memory store reached its limit after loading " + (progress.bytesRead() >> 20)
-                    + " MiB of the "
-                    + (progress.bytesTotal() >> 20)
-                    + " MiB on disk. The node will try to load the rest anyway. If that fails, "
-                    + MEMORY_REMEDY);
+            listener.notice("The data on disk (" + (progress.bytesTotal() >> 20)
+                    + " MiB) may not fit in memory. The node has loaded " + (progress.bytesRead() >> 20)
+                    + " MiB and will try to load the rest. If it runs out of memory, " + MEMORY_REMEDY);
         }
     }
 

@@ -179,8 +179,8 @@ final class StartingStore {
         if (!skips.isSalvaging()) {
             throw new StorageException(StorageException.Kind.CORRUPT, Damage.ofTable(number, reason));
         }
-        damaged.add(number);
-        skips.place("data in " + Tables.name(number) + " (" + reason + ")");
+        String part = damaged.add(number) ? "part of " : "another part of ";
+        skips.place(part + Tables.name(number) + " (" + reason + ")");
     }
 
     /** Whether {@link #step} has work to do before the log is replayed. */

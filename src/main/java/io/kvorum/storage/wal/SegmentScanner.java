@@ -193,7 +193,7 @@ public final class SegmentScanner implements AutoCloseable {
         if (!headerRead) {
             corrupt("the header had already been fsynced");
         } else if (commit.number() < damagedCommit) {
-            corrupt("a crash never reorders commits. The misplaced commit is" + at);
+            corrupt("the commit" + at + " is out of order, which a crash cannot cause");
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
             corrupt("commit " + commit.number() + at + " shows that batch " + damagedCommit + " had been fsynced");
         } else if (commit.number() == damagedCommit && commit.strict()) {

@@ -46,7 +46,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 a2 b1 c1", true))
                 .singleElement()
                 .asString()
-                .startsWith("At least half of the voting nodes are in one zone: a.");
+                .startsWith("At least half of the voting nodes are in zone a.");
     }
 
     @Test
@@ -54,6 +54,6 @@ class ZoneWarningsTest {
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", true).ring(), Map.of("a1", "a", "b1", "typo")))
                 .singleElement()
                 .asString()
-                .startsWith("b1 has node.zone=typo, but is in b in the current layout.");
+                .startsWith("b1 is configured with node.zone=typo, but the cluster has it assigned to b.");
     }
 }

@@ -73,7 +73,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             saw("unfinished segment removed");
         } else if (message.contains("no record of one of its own writes")) {
             saw("actor renewed, others remembered more");
-        } else if (message.startsWith("This node's data files are out of date")) {
+        } else if (message.startsWith("This node's data is out of date")) {
             saw("values set aside");
         } else if (message.endsWith("will reject writes until space is freed")) {
             saw("disk full met by a batch");

@@ -100,7 +100,7 @@ class JournalTest {
     void number_of_subscribing_nodes_is_bounded() {
         IntStream.range(0, 4_096).forEach(i -> journal.subscribe("node" + i, A));
 
-        assertThatThrownBy(() -> journal.subscribe("another", A)).hasMessageContaining("4096 other nodes");
+        assertThatThrownBy(() -> journal.subscribe("another", A)).hasMessageContaining("4096 watch subscribers");
         assertThat(journal.poll("node0", 0).keys()).isEmpty();
     }
 }

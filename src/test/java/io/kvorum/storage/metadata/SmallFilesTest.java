@@ -95,7 +95,7 @@ class SmallFilesTest {
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal)
                     .hasMessageContaining("wal-1.ndjson")
-                    .hasStackTraceContaining(CleanMarker.FILE + " says that commit 2 was on disk");
+                    .hasMessageContaining(CleanMarker.FILE + " says that commit 2 was on disk");
         }
         assertThat(rig.restartWith(files, "wal-1.ndjson", wal).opened().engine.actor())
                 .as("the sound log")

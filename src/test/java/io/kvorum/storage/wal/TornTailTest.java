@@ -258,7 +258,7 @@ class TornTailTest {
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal)
                     .hasMessageContaining(WAL + " is corrupt at byte 0")
-                    .hasStackTraceContaining("the header had already been fsynced");
+                    .hasMessageContaining("This is not a torn write: the header had already been fsynced");
 
             StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
                     .opened();

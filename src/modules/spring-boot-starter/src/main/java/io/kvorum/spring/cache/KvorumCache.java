@@ -225,7 +225,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
     private void finish(CompletionStage<Void> write) {
         if (HAS_REACTOR && Schedulers.isInNonBlockingThread()) {
             write.exceptionally(failure -> {
-                log.warn("failed to write, so a stale entry may remain until it expires", failure);
+                log.warn("could not be updated, so a stale entry may remain until it expires", failure);
                 return null;
             });
         } else {

@@ -120,7 +120,8 @@ final class KnownSessions {
     private void warnOnce(String consequence) {
         if (warnings.add(consequence)) {
             LOG.warn(
-                    "{}. The memory limit was reached at {} sessions. Increase kvorum.session.events.max-memory",
+                    "{} because session tracking reached its memory limit ({} sessions)."
+                            + " Increase kvorum.session.events.max-memory",
                     consequence,
                     sessions.size());
         }

@@ -71,7 +71,7 @@ final class SessionTracker {
             }
         } catch (KvorumException e) {
             LOG.warn(
-                    "The event for a deleted or expired session is delayed until the cluster is available again."
+                    "Cannot publish a session deletion or expiry event; will retry when the cluster is available."
                             + " Cause: {}",
                     e.getMessage());
         }
