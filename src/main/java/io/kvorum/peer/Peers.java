@@ -279,8 +279,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         }
         return learnFrom(address)
                 .recover(failure -> Future.failedFuture(PeerHttp.explained(
-                        "Node " + settings.self() + " cannot update its member list because the calling node at "
-                                + address,
+                        "Node " + settings.self() + " cannot answer until it gets the latest member list from "
+                                + address + ", which",
                         failure)))
                 .mapEmpty();
     }

@@ -105,10 +105,10 @@ public final class Scout {
                         topology,
                         Level.RELEASED.number(),
                         placement == null ? 0 : placement.n(),
-                        node + " is at " + address);
+                        "Node " + node + " is at " + address);
             } catch (MalformedRecordException e) {
                 return Sighting.unanswered(
-                        address, State.UNKNOWN, node + " sent an invalid member list: " + e.getMessage());
+                        address, State.UNKNOWN, "Node " + node + " sent an invalid member list: " + e.getMessage());
             }
         }
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {
@@ -131,7 +131,8 @@ public final class Scout {
                     node,
                     life,
                     null,
-                    node + " at " + address + " has not joined a cluster yet, and its cluster.peers omits this node");
+                    "Node " + node + " at " + address
+                            + " is not in a cluster and does not list this node in its cluster.peers");
         }
         int speaks = SpokenLevels.parse(reply.header(InternalHeaders.LEVEL)).speaks();
         return NEWCOMER.equals(reply.header(InternalHeaders.EPOCH))
@@ -142,8 +143,9 @@ public final class Scout {
                         life,
                         null,
                         speaks,
-                        node + " at " + address + " has not joined a cluster yet")
-                : new Sighting(address, State.STARTING, node, life, null, node + " at " + address + " is starting");
+                        "Node " + node + " at " + address + " has not joined a cluster yet")
+                : new Sighting(
+                        address, State.STARTING, node, life, null, "Node " + node + " at " + address + " is starting");
     }
 
     /**

@@ -190,14 +190,14 @@ public final class VoteCodec {
                 return Vote.overtakenBy(HybridTimestamp.parse(head.text("later")));
             }
             Record held = record(second);
-            require(held == null || held.key().equals(key), "the record is for the wrong key");
+            require(held == null || held.key().equals(key), "it contains data for the wrong key");
             return Vote.promised(
                     held,
                     Long.parseLong(head.text("clock")),
                     head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
-            return Vote.failed(
-                    new KvorumException(FailureCode.OUTCOME_UNKNOWN, "Malformed vote (" + e.getMessage() + ")"));
+            return Vote.failed(new KvorumException(
+                    FailureCode.OUTCOME_UNKNOWN, "Another node sent an invalid response (" + e.getMessage() + ")"));
         }
     }
 

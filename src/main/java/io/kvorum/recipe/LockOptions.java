@@ -72,7 +72,7 @@ public final class LockOptions {
      */
     public LockOptions maxWait(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("Lock wait time must not be negative, got " + time);
+            throw new IllegalArgumentException("The maximum wait time must not be negative, got " + text(time));
         }
         return new LockOptions(lease, time, margin, holder, atLeast, renew);
     }
@@ -91,7 +91,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not between 0 and 365 days
      */
     public LockOptions margin(Duration time) {
-        return new LockOptions(lease, maxWait, within("margin", time, Duration.ZERO), holder, atLeast, renew);
+        return new LockOptions(lease, maxWait, within("Lock margin", time, Duration.ZERO), holder, atLeast, renew);
     }
 
     /**
@@ -122,7 +122,8 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not between 0 and 365 days
      */
     public LockOptions atLeast(Duration time) {
-        return new LockOptions(lease, maxWait, margin, holder, within("minimum hold time", time, Duration.ZERO), renew);
+        return new LockOptions(
+                lease, maxWait, margin, holder, within("The minimum hold time", time, Duration.ZERO), renew);
     }
 
     /**
@@ -143,13 +144,13 @@ public final class LockOptions {
     }
 
     private static Duration checkedLease(Duration time, boolean renewed) {
-        return within("lease", time, renewed ? Duration.ofSeconds(1) : Duration.ofMillis(1));
+        return within("Lock lease", time, renewed ? Duration.ofSeconds(1) : Duration.ofMillis(1));
     }
 
     private static Duration within(String what, Duration time, Duration least) {
         if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(
-                    "Lock " + what + " must be between " + text(least) + " and 365d, got " + text(time));
+                    what + " must be between " + text(least) + " and 365d, got " + text(time));
         }
         return time;
     }

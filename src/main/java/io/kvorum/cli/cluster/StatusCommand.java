@@ -149,8 +149,8 @@ public final class StatusCommand extends ClientCommand {
             }
         }
         StringBuilder lines = new StringBuilder();
-        byReason.forEach((reason, ids) ->
-                lines.append("%n%nConditional writes are blocked on %s. %s".formatted(LayoutText.listed(ids), reason)));
+        byReason.forEach((reason, ids) -> lines.append(
+                "%n%nConditional writes are unavailable on %s. %s".formatted(LayoutText.listed(ids), reason)));
         return lines.toString();
     }
 

@@ -253,10 +253,10 @@ public final class Discovery {
             fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
-        String peers = arrival.needsAllFounders() ? "all nodes" : "other nodes";
+        String peers = arrival.needsAllFounders() ? "all nodes" : "the other nodes";
         report(
                 (arrival.join() == null
-                                ? "Waiting for " + peers + " in cluster.peers to join or form a cluster. "
+                                ? "Cannot join or form a cluster yet; waiting for " + peers + " in cluster.peers. "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());

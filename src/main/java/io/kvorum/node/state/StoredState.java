@@ -89,7 +89,7 @@ public record StoredState(
         int held = most == null ? build : (int) Math.min(build, most);
         if (held < required) {
             LOG.warn(
-                    "Ignoring cluster.maxLevel={}: this node has already committed to protocol level {}, which all members support",
+                    "Ignoring cluster.maxLevel={}: this node is already at protocol level {}, and the level cannot be lowered",
                     held,
                     required);
         }

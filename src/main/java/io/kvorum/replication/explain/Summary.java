@@ -88,11 +88,11 @@ final class Summary {
         if (replica.mend() == null) {
             return state;
         }
-        return state + ", and "
+        return state
                 + switch (replica.mend()) {
-                    case HINT -> "a hint stored on " + keeper(replica, told) + " will repair " + it;
-                    case MOVE -> "the layout change will copy the key to " + it;
-                    case READ_REPAIR -> "the next read or anti-entropy run will repair " + it;
+                    case HINT -> ", and a hint stored on " + keeper(replica, told) + " will repair " + it;
+                    case MOVE -> " and will be updated by the layout change now in progress";
+                    case READ_REPAIR -> ", and the next read or anti-entropy run will repair " + it;
                 };
     }
 

@@ -167,8 +167,8 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + NodeNames.listed(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". To add a new node without waiting for its keys,"
-                        + " run \"kvorum cluster join\"",
+                        + " \"kvorum cluster leave\". To add a node without waiting for keys to be copied to it,"
+                        + " use \"kvorum cluster join\" instead",
                 absent);
     }
 

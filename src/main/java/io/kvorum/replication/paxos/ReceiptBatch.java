@@ -226,11 +226,10 @@ final class ReceiptBatch implements Change {
         String why = ageMillis > keepMillis
                 ? "The write id has expired. Its timestamp is " + ageMillis + " ms old, and the limit is " + keepMillis
                         + " ms. Check the client's clock"
-                : "This write overlapped with another write to the same key, which prevented the check for duplicates";
+                : "Could not check whether this write is a duplicate, because of a concurrent write to the same key";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
-                        FailureCode.ID_TOO_OLD,
-                        why + ". This attempt was not applied; send the write again with a new id")
+                        FailureCode.ID_TOO_OLD, why + ". This attempt was not applied; retry with a new id")
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
                         why + ". Your write may or may not have been applied; read the key to find out",

@@ -263,7 +263,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").succeeded().lines())
                 .hasSize(5)
-                .endsWith("Conditional writes are blocked on node1 and node-two. Start node3");
+                .endsWith("Conditional writes are unavailable on node1 and node-two. Start node3");
     }
 
     @Test

@@ -183,7 +183,8 @@ class ExplainerTest {
         hold(NEW, "a", "b");
         assertThat(explain().replicas()).map(Replica::id).startsWith("a").hasSize(3);
         assertThat(explain().next().replicas()).hasSize(3);
-        assertThat(explain().summary()).endsWith("c is stale, and the layout change will copy the key to it.");
+        assertThat(explain().summary())
+                .endsWith("c is stale and will be updated by the layout change now in progress.");
         held.put("b", failure(FailureCode.UNAVAILABLE));
         held.put("c", failure(FailureCode.UNAVAILABLE));
         assertThat(explain().read().outcome()).isEqualTo(Outcome.UNAVAILABLE);

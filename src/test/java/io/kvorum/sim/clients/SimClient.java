@@ -53,7 +53,7 @@ public final class SimClient {
             FailureCode.ID_TOO_OLD);
 
     /** Rounds of one key that run at once may leave an outcome unknown in any cluster. */
-    private static final String CROSSED = "This write overlapped with another write to the same key";
+    private static final String CROSSED = "because of a concurrent write to the same key";
 
     private final SimCluster cluster;
     private final String name;

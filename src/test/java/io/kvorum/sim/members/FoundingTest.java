@@ -48,7 +48,7 @@ class FoundingTest {
             assertThat(script.put(at, "session", "Ada", ENDING)).isEqualTo("written");
             assertThat(script.create(at, "lock", "early"))
                     .startsWith("voters_unavailable")
-                    .contains("cannot finish without node3");
+                    .contains("voting nodes and is waiting for node3");
         }
 
         script.start(3);

@@ -135,7 +135,7 @@ class MemberSchedulesTest {
         assertThat(script.create(1, KEY, "early")).contains("unavailable", "Add members");
         assertThat(script.confirm(1)).contains("member_conflict", "needs 2 members");
         script.join(1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "first election of voting nodes", "node2");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "choosing its initial voting nodes", "node2");
         script.start(2);
         script.awaitVoters(1, 2);
         assertThat(script.create(1, KEY, "first")).isEqualTo("created");
@@ -145,7 +145,7 @@ class MemberSchedulesTest {
         script.start(3);
         script.pass(1_000);
         assertThat(script.read(1, KEY))
-                .contains(REFUSED, "needs 2 of its 2 voting nodes", "node2 (not responding)");
+                .contains(REFUSED, "needs 2 of its 2 voting nodes", "node2 is not responding");
         script.start(2);
         assertValueStandsAmong(1, 2, 3);
     }
@@ -285,7 +285,7 @@ class MemberSchedulesTest {
         script.drop(".* elect");
         script.leave(1, 3);
         script.pass(1_000);
-        assertThat(script.confirm(1)).contains("member_conflict", "is still running. Stop node3");
+        assertThat(script.confirm(1)).contains("member_conflict", "node3, a former member, is still running. Stop it");
         assertThat(script.confirm(3)).contains("member_conflict", "is not a member");
     }
 

@@ -25,11 +25,13 @@ final class Confirmation {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT, StallReason.tooFew(tally, n).text());
         }
-        if (!tally.absentMembers().isEmpty()) {
+        List<String> absent = tally.absentMembers();
+        if (!absent.isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    StallReason.awaiting("The confirmation", tally.absentMembers())
-                            .text());
+                    "Cannot confirm the membership while " + StallReason.names(absent)
+                            + (absent.size() == 1 ? " is" : " are") + " unavailable. "
+                            + StallReason.startOrRemove(absent));
         }
         if (tally.isUpToDate() && tally.allHaveReceived()) {
             return false;
@@ -42,9 +44,11 @@ final class Confirmation {
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Cannot confirm the members while a former voting node is still running. Stop "
-                            + StallReason.names(outside) + " permanently, or add "
-                            + (outside.size() == 1 ? "it" : "them") + " back with \"kvorum cluster join\"");
+                    "Cannot confirm the membership: " + StallReason.names(outside)
+                            + (outside.size() == 1
+                                    ? ", a former member, is still running. Stop it permanently, or add it"
+                                    : ", former members, are still running. Stop them permanently, or add them")
+                            + " back with \"kvorum cluster join\"");
         }
         return true;
     }

@@ -4,7 +4,6 @@ import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * What keeps a node from voting on all its keys, in words for an operator.
@@ -18,7 +17,7 @@ record StallReason(String text, boolean mayPass) {
     static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
-            "permanently stop every node that is not a current member, then run \"kvorum cluster confirm\"";
+            "make sure that all former members are permanently stopped, then run \"kvorum cluster confirm\"";
 
     /**
      * Null when there is none.
@@ -31,14 +30,13 @@ record StallReason(String text, boolean mayPass) {
         }
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
-                    ? new StallReason(
-                            "The current members have lost the list of voting nodes. To recover, " + CONFIRM, false)
-                    : awaiting("The first election of voting nodes", tally.absentMembers());
+                    ? new StallReason("No current member has the list of voting nodes. To recover, " + CONFIRM, false)
+                    : awaiting("choosing its initial voting nodes", tally.absentMembers());
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "The list of voting nodes is different on " + names(tally.rivals()) + ". If this persists, "
-                            + CONFIRM,
+                    "The node disagrees with " + names(tally.rivals()) + " on the list of voting nodes."
+                            + " If this persists, " + CONFIRM,
                     true);
         }
         if (!tally.isUpToDate()) {
@@ -56,32 +54,34 @@ record StallReason(String text, boolean mayPass) {
                 false);
     }
 
-    static StallReason awaiting(String step, List<String> absent) {
-        return new StallReason(
-                absent.isEmpty()
-                        ? step + " is in progress"
-                        : step + " cannot finish without " + names(absent)
-                                + ". Start any node that is down, or remove it with \"kvorum cluster leave\"",
-                true);
+    private static StallReason awaiting(String doing, List<String> absent) {
+        String waiting = absent.isEmpty() ? "" : " and is waiting for " + names(absent) + ". " + startOrRemove(absent);
+        return new StallReason("The cluster is " + doing + waiting, true);
+    }
+
+    static String startOrRemove(List<String> absent) {
+        return absent.size() == 1
+                ? "Start " + absent.get(0) + " if it is down, or remove it with \"kvorum cluster leave\""
+                : "Start them if they are down, or remove them with \"kvorum cluster leave\"";
     }
 
     private static StallReason ofElection(StatusTally tally) {
         VoterList voters = tally.lists().inForce();
         List<Voter> supporters = tally.supporters();
         if (supporters.size() >= voters.majority()) {
-            return awaiting("The election of new voting nodes", tally.awaitedNewcomers());
+            return awaiting("changing its voting nodes", tally.awaitedNewcomers());
         }
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
                 .toList();
         return new StallReason(
                 "The cluster needs " + voters.majority() + " of its "
-                        + voters.voters().size() + " voting nodes. Restart "
+                        + voters.voters().size() + " voting nodes, but "
                         + described(tally, others)
                         + (others.size() == 1
-                                ? " with its original data directory"
-                                : " with their original data directories")
-                        + ". As a last resort, " + CONFIRM,
+                                ? ". Restart it with its original data directory"
+                                : ". Restart them with their original data directories")
+                        + ". If that is impossible, " + CONFIRM + " to make the current members the voting nodes",
                 true);
     }
 
@@ -90,27 +90,26 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "Wait for the node to finish copying keys"
-                        + gone.stream()
-                                .map(voter -> ". Node " + voter.id()
-                                        + (tally.answers(voter.id()) ? " has lost its data" : " is not responding"))
-                                .collect(Collectors.joining())
-                        + (troubles.isEmpty() ? "" : ". " + String.join(". ", troubles))
-                        + ". If a majority of a key's replicas are lost, " + CONFIRM,
+                "The node is still copying keys"
+                        + (gone.isEmpty() ? "" : ", but " + described(tally, gone))
+                        + (troubles.isEmpty() ? "" : ". It is retrying after an error: " + String.join(". ", troubles))
+                        + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for it to finish" : "")
+                        + ". If a majority of a key's replicas are gone for good, " + CONFIRM
+                        + " to continue with the surviving data",
                 true);
     }
 
     private static String described(StatusTally tally, List<Voter> voters) {
         return names(voters.stream()
-                .map(voter -> voter.id() + " (" + fate(tally, voter) + ")")
+                .map(voter -> voter.id() + " " + fate(tally, voter))
                 .toList());
     }
 
     private static String fate(StatusTally tally, Voter voter) {
         if (!tally.answers(voter.id())) {
-            return "not responding";
+            return "is not responding";
         }
-        return tally.reportOf(voter) == null ? "data missing" : "has a different voter list";
+        return tally.reportOf(voter) == null ? "is missing its data" : "has a different list of voting nodes";
     }
 
     static String names(List<String> ids) {
