@@ -80,7 +80,10 @@ public record Caller(Kind kind, String name, Rights rights) {
     public List<String> listable(String prefix) {
         List<String> readable = rights.readableUnder(prefix);
         if (readable.isEmpty()) {
-            throw lacks(Rights.READ, " for the keys being listed; " + reach(Rights.READ, rights.read()));
+            throw new KvorumException(
+                    FailureCode.FORBIDDEN,
+                    "Account \"" + name + "\" is not allowed to list these keys; " + reach(Rights.READ, rights.read()),
+                    Map.of("right", Rights.READ));
         }
         return readable;
     }

@@ -342,13 +342,17 @@ public final class Topology {
     private void requireRoomFor(Member newcomer, List<Member> others) {
         for (Member other : others) {
             if (other.id().equals(newcomer.id()) || other.address().equals(newcomer.address())) {
+                boolean member = isMember(other.id());
+                String conflict = other.id().equals(newcomer.id())
+                        ? " at " + newcomer.address() + ": another node with that id is already "
+                                + (member ? "a member at " : "joining from ") + other.address()
+                                + ". Remove that node, or use a different id"
+                        : ": the address " + other.address() + " is already used by " + other.id()
+                                + (member ? "" : ", which is still joining") + ". Remove " + other.id()
+                                + ", or use a different address";
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        "Cannot join as " + newcomer.id() + " at " + newcomer.address() + ": "
-                                + (isMember(other.id()) ? "the member " : "the joining node ") + other.id()
-                                + " already exists at " + other.address()
-                                + ". Remove the existing node, or use another "
-                                + (other.id().equals(newcomer.id()) ? "id" : "address"),
+                        "Cannot join as " + newcomer.id() + conflict,
                         Map.of("id", other.id(), "address", other.address(), "joining", newcomer.address()));
             }
         }

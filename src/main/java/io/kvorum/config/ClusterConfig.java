@@ -54,7 +54,7 @@ public record ClusterConfig(
             new OptionalType<>(new IntegerType(
                     1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
-            "Highest protocol level the cluster may use; also limits file formats. Keeps an upgrade reversible. See"
+            "Highest protocol and format level allowed. Pin the current level to keep an upgrade reversible. See"
                     + " operate/upgrade.md in the manual.");
 
     static final ConfigField<Founders> FOUNDERS = ConfigField.of(

@@ -25,9 +25,6 @@ public record ConfigError(String path, String source, String found, String expec
     /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
     static final String HAS = "has ";
 
-    /** Starts a {@code found} that says why a value is wrong which would be right elsewhere. */
-    static final String IS = "is ";
-
     public ConfigError {
         Objects.requireNonNull(path, "path");
         Objects.requireNonNull(source, "source");
@@ -41,9 +38,9 @@ public record ConfigError(String path, String source, String found, String expec
         if (found.equals(TOO_MANY)) {
             return problem(found);
         }
-        return source.equals(DEFAULT_SOURCE)
-                ? problem(found + " (the default)")
-                : label(source) + ": " + problem(found);
+        // The problem names the setting already.
+        String where = source.equals("flag --set " + path) ? "flag --set" : label(source);
+        return source.equals(DEFAULT_SOURCE) ? problem(found + " (the default)") : where + ": " + problem(found);
     }
 
     /** A source as a message names it. */
@@ -59,7 +56,7 @@ public record ConfigError(String path, String source, String found, String expec
         int end = expected.indexOf("; ");
         String wanted = end < 0 ? expected : expected.substring(0, end);
         String hint = expected.substring(wanted.length());
-        if (found.startsWith(HAS) || found.startsWith(IS)) {
+        if (found.startsWith(HAS)) {
             return path + " " + got + "; expected " + expected;
         }
         return switch (found) {

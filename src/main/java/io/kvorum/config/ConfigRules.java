@@ -22,7 +22,7 @@ final class ConfigRules {
                     1,
                     QuorumConfig.MAX_TIMEOUT,
                     1,
-                    "pending requests would otherwise be cut off"),
+                    "a lower value would cut off pending requests"),
             atLeast(LimitsConfig.URI, 3, LimitsConfig.KEY, 512, "percent-encoding can triple a key's length"),
             atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "JSON escaping enlarges values"),
             atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a log segment must hold a full batch"),
@@ -96,10 +96,7 @@ final class ConfigRules {
                 (settings, errors) -> {
                     long min = Math.addExact(Math.multiplyExact(factor, settings.get(base)), more);
                     if (settings.get(field) < min) {
-                        String product = factor == 1 ? base.path() : factor + " x " + base;
-                        String formula = more == 0 ? product : product + " + " + more;
-                        String expected = "at least " + min + "; the minimum is " + formula + ", because " + why + ". "
-                                + stated(settings, base);
+                        String expected = "at least " + min + " when " + stated(settings, base) + "; " + why;
                         report(settings, errors, field, expected);
                     }
                 },
@@ -139,8 +136,7 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever) or at least " + min + "; the minimum is (16 x "
-                    + QuorumConfig.MAX_TIMEOUT + " + 4 x " + ClockConfig.MAX_SKEW + ") / 1000. "
+            String expected = "0 (keep forever) or at least " + min + " when "
                     + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
         }
@@ -156,10 +152,10 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String found = ConfigError.IS + "this node's id, " + ConfigType.show(own) + by(settings, NodeConfig.ID)
-                        + ", but " + peer.address() + " is not this node's address";
-                String expected = "a different id, or an address that matches http.advertised";
-                errors.add(new ConfigError(path + ".id", source, found, expected));
+                String expected = "different from this node's id" + by(settings, NodeConfig.ID)
+                        + "; if the entry is meant to be this node, change its address from " + peer.address()
+                        + " to match http.advertised";
+                errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
             }
@@ -185,7 +181,7 @@ final class ConfigRules {
 
     private static void listensToOthers(Settings settings, List<ConfigError> errors) {
         if (settings.intOf(HttpConfig.PORT) == HttpConfig.NO_PORT && !isAlone(settings)) {
-            String expected = "between 0 and 65535; a node with peers cannot use -1 to turn HTTP off";
+            String expected = "between 0 and 65535; HTTP cannot be disabled on a node with peers";
             report(settings, errors, HttpConfig.PORT, expected);
         }
     }

@@ -80,8 +80,8 @@ public record HttpConfig(
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
             "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host"
-                    + " are always allowed. If empty, the API accepts any host. The web console does too if"
-                    + " authentication is on.");
+                    + " are always allowed. An empty list allows any host, except for the web console when"
+                    + " authentication is off.");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

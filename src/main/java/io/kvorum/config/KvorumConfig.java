@@ -50,8 +50,8 @@ public record KvorumConfig(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
             ConflictPolicy.LWW,
-            "How concurrent writes are resolved: \"lww\" keeps the last write, \"siblings\" keeps all until a write"
-                    + " supersedes them. Must match on all members.");
+            "How concurrent writes are resolved: \"lww\" keeps the last write, \"siblings\" keeps all values until"
+                    + " overwritten. Must be the same on all members.");
 
     static final ConfigField<RepairMode> REPAIR = ConfigField.of(
             "repair",

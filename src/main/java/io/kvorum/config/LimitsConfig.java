@@ -101,7 +101,7 @@ public record LimitsConfig(
             8192,
             1_099_511_627_776L,
             "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers may"
-                    + " use another 50% of this limit.");
+                    + " use half as much in addition.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
@@ -121,8 +121,8 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Maximum hints in memory per unreachable peer. Their total size is capped at 64 MiB. Anti-entropy"
-                    + " delivers other missed writes.");
+            "Maximum hints in memory per unreachable peer (at most 64 MiB in total). Anti-entropy"
+                    + " repairs missed writes beyond these limits.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",

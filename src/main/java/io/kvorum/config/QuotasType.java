@@ -81,7 +81,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)) {
                 complaint.add("", ConfigError.HAS + "an invalid prefix " + show(prefix), "valid Unicode text");
             } else if (prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
-                String found = ConfigError.HAS + "a prefix that is too long, " + show(prefix);
+                String found = ConfigError.HAS + "the prefix " + show(prefix) + ", which is too long";
                 complaint.add("", found, "at most " + LimitsConfig.LONGEST_KEY + " bytes");
             } else if (!seen.add(prefix)) {
                 complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "only one");

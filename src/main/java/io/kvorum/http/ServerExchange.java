@@ -269,7 +269,7 @@ final class ServerExchange implements Exchange {
                         remainingMillis(deadlineNanos),
                         () -> reader.giveUp(
                                 FailureCode.DEADLINE_EXPIRED,
-                                "The request timed out while its body was being received"));
+                                "The request timed out before its body was complete"));
         body.onComplete(ended -> alarm.cancel());
         return PeerCalls.isForward(pattern())
                 ? body.compose(complete -> pollForHangUp(owner.nanoTime()).map(complete))

@@ -68,7 +68,7 @@ class TopologyTest {
     void an_id_known_under_another_address_conflicts_naming_both() {
         assertFails(
                 FailureCode.MEMBER_CONFLICT,
-                "Cannot join as node2 at localhost:9999: the member node2 already exists at localhost:8081",
+                "Cannot join as node2 at localhost:9999: another node with that id is already a member at localhost:8081",
                 () -> THREE.join(new Member("node2", "localhost:9999")));
     }
 
@@ -76,7 +76,7 @@ class TopologyTest {
     void an_address_that_another_member_has_conflicts() {
         assertFails(
                 FailureCode.MEMBER_CONFLICT,
-                "Cannot join as node4 at localhost:8081: the member node2 already exists at localhost:8081",
+                "Cannot join as node4: the address localhost:8081 is already used by node2",
                 () -> THREE.join(new Member("node4", "localhost:8081")));
     }
 

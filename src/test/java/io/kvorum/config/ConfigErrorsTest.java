@@ -203,12 +203,12 @@ class ConfigErrorsTest {
                 "quorum.n=3;quorum.r=4         | quorum.r      | 4 | at most quorum.n; quorum.n is 3 (flag --n)",
                 "quorum.timeoutMs=30001        | quorum.timeoutMs | 30001 | at most quorum.maxTimeoutMs",
                 "quorum.peerTimeoutMs=30001    | quorum.peerTimeoutMs | 30001 | at most quorum.maxTimeoutMs",
-                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001; the minimum is quorum.maxTimeoutMs + 1",
-                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584; the minimum is 3 x limits.keyBytes + 512",
-                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608; the minimum is 8 x limits.valueBytes",
-                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608; the minimum is limits.batchBytes",
-                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; the minimum is (16 x quorum.maxTimeoutMs",
-                "cluster.peers=node1=a:1       | cluster.peers[0].id | is this node's id, \"node1\" (default), but a:1 is not this node's address | an address that matches http.advertised",
+                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001 when quorum.maxTimeoutMs is 30000 (default)",
+                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584 when limits.keyBytes is 1024 (default)",
+                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608 when limits.valueBytes is 1048576 (default)",
+                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608 when limits.batchBytes is 8388608 (default)",
+                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520 when quorum.maxTimeoutMs is 30000 (default) and clock.maxSkewMs is 10000",
+                "cluster.peers=node1=a:1       | cluster.peers[0].id | \"node1\" | this node's id (default); if the entry is meant to be this node, change its address from a:1 to match http.advertised",
                 "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
                 "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | entry [0] has the same address",
                 "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | a node cannot connect to itself",
@@ -217,10 +217,10 @@ class ConfigErrorsTest {
                 "cluster.peers=b=c:1,          | cluster.peers[1] | \"\" | id=host:port",
                 "cluster.peers=localhost:8081  | cluster.peers[0] | \"localhost:8081\" | id=host:port",
                 "cluster.join=:8080            | cluster.join | \"127.0.0.1:8080\" | a node cannot connect to itself",
-                "http.host=0.0.0.0;cluster.peers=b=b:1 | http.advertised | nothing | the node listens on 0.0.0.0 (flag --addr)",
-                "http.host=::;cluster.join=b:1 | http.advertised | nothing | the node listens on ::",
-                "http.port=-1;cluster.peers=b=b:1 | http.port | -1 | a node with peers cannot use -1",
-                "http.port=-1;cluster.join=b:1 | http.port | -1 | a node with peers cannot use -1"
+                "http.host=0.0.0.0;cluster.peers=b=b:1 | http.advertised | nothing | the node listens on the wildcard address 0.0.0.0 (flag --addr)",
+                "http.host=::;cluster.join=b:1 | http.advertised | nothing | the node listens on the wildcard address ::",
+                "http.port=-1;cluster.peers=b=b:1 | http.port | -1 | HTTP cannot be disabled on a node with peers",
+                "http.port=-1;cluster.join=b:1 | http.port | -1 | HTTP cannot be disabled on a node with peers"
             })
     void settings_that_contradict_each_other(String settings, String path, String found, String expected) {
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.empty(), Map.of(), flags(settings))));
@@ -300,11 +300,11 @@ class ConfigErrorsTest {
         assertThat(errors)
                 .extracting(ConfigError::toString)
                 .containsExactly(
-                        "flag --set quorum: unknown setting quorum (expected a name such as quorum.timeoutMs);"
+                        "flag --set: unknown setting quorum (expected a name such as quorum.timeoutMs);"
                                 + " did you mean \"quorum.n\"?",
-                        "flag --set vnodes: unknown setting vnodes (expected a name such as quorum.timeoutMs);"
+                        "flag --set: unknown setting vnodes (expected a name such as quorum.timeoutMs);"
                                 + " did you mean \"cluster.vnodes\"?",
-                        "flag --set wal.fsink: unknown setting wal.fsink (expected a name such as quorum.timeoutMs);"
+                        "flag --set: unknown setting wal.fsink (expected a name such as quorum.timeoutMs);"
                                 + " did you mean \"wal.fsync\"?");
     }
 

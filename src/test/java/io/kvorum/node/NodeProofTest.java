@@ -124,7 +124,7 @@ class NodeProofTest {
         assertNoNode(authority.node("till"), "till", 403, "former client account");
         assertNoNode(authority.node("revoked"), "revoked", 401, "has been revoked");
         assertNoNode(authority.node("expired"), "expired", 401, "expired at");
-        assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "no host");
+        assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "needs a host name");
         assertNoNode(
                 authority.issue("namesake", "node1", builder -> builder.addExtendedKeyUsageServerAuth()
                         .addSanDnsName("app")),

@@ -122,7 +122,7 @@ public final class Authenticator {
     }
 
     private static KvorumException ended(Account account, String how, Caller.Kind kind, Need need) {
-        String why = "Account " + account.name() + " " + how + "; ask your administrator for new credentials";
+        String why = "Account \"" + account.name() + "\" " + how + "; ask your administrator for new credentials";
         return kind == Caller.Kind.CERTIFICATE ? need.unauthenticated(why) : TokenFault.INVALID.refusal(need, why);
     }
 }

@@ -53,9 +53,7 @@ public enum Need {
     public KvorumException unauthenticated(String why) {
         return new KvorumException(
                 FailureCode.UNAUTHENTICATED,
-                isForNodesOnly()
-                        ? "Node authentication failed. " + why
-                        : why + ". The request needs the " + right + " permission",
+                isForNodesOnly() ? "Node authentication failed. " + why : why,
                 Map.of("right", right));
     }
 }

@@ -108,7 +108,7 @@ public final class Guard {
             return account;
         }
         if (!control.acceptAnonymous(need)) {
-            throw need.unauthenticated(isForNodesOnly ? howToBeANode(objection) : howToLogIn(certified, state));
+            throw need.unauthenticated(isForNodesOnly ? howToBeANode(objection) : howToLogIn(certified, state, need));
         }
         return Caller.ANYBODY;
     }
@@ -129,7 +129,7 @@ public final class Guard {
         Certified certified = state == null ? null : state.certified();
         if (certified != null && clock.wallMillis() > certified.notAfterMillis()) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-            throw need.unauthenticated("The client certificate has expired; reconnect with a new one");
+            throw need.unauthenticated("The client certificate has expired; reconnect with a valid certificate");
         }
         return certified;
     }
@@ -147,20 +147,21 @@ public final class Guard {
                         + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
     }
 
-    private static String howToLogIn(Certified certified, TlsState state) {
-        String token = "send a token in the header \"Authorization: Bearer TOKEN\"";
+    private static String howToLogIn(Certified certified, TlsState state, Need need) {
+        String token = "a token in the header \"Authorization: Bearer TOKEN\"";
         if (certified == null) {
-            return "No credentials were provided; " + token
+            return "This request needs the " + need.right() + " permission, but no credentials were provided. Send "
+                    + token
                     + (state != null && state.mayHaveEd25519Certificate()
-                            ? ". Client certificates must use P-256, P-384 or RSA keys;"
-                                    + " this node ignores Ed25519 certificates"
+                            ? ". If you sent a client certificate, it must use a P-256, P-384 or RSA key;"
+                                    + " Ed25519 certificates are ignored"
                             : "");
         }
         return certified.commonName() == null
                 ? "The certificate's subject (" + certified.subject()
-                        + ") must have exactly one common name to identify an account. Use a different certificate, or "
-                        + token
-                : "No account matches the certificate's common name \"" + certified.commonName() + "\"; " + token;
+                        + ") must have exactly one common name to identify an account. Use a different certificate,"
+                        + " or send " + token
+                : "No account matches the certificate's common name \"" + certified.commonName() + "\"; send " + token;
     }
 
     /** Refuses a caller who may not use the route. Whether it may have a key is asked by the gateway. */

@@ -71,10 +71,8 @@ final class NodeProof {
         if (control.isClientName(certified.commonName())) {
             return isListed(id, connection, known)
                     ? takenAlthoughAccount(id, known)
-                    : because(
-                            certified,
-                            "Its common name belongs to a current or former client account."
-                                    + " A new node must use a different id");
+                    : Optional.of(certified.subject() + " names a current or former client account."
+                            + " If this is a new node, give it a different id and a matching certificate");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
             return because(certified, "It needs a host name or IP address as a subject alternative name");

@@ -90,9 +90,9 @@ public final class ServingCheck {
         if (missing > 0) {
             throw refusal(
                     "unreached",
-                    "The node is waiting for " + missing
-                            + " of its peers to connect to it. If this persists, check that"
-                            + " all members can connect to its http.advertised address");
+                    "Waiting for " + missing + (missing == 1 ? " peer" : " peers")
+                            + " to connect to this node. If this persists, check that"
+                            + " all members can reach this node's http.advertised address");
         }
         if (warmUp != null && known.memberIds().size() > 1 && !warmUp.isOver()) {
             throw refusal("warming_up", "The node is warming up after a restart. This takes a few seconds");

@@ -221,7 +221,7 @@ public final class PeerGate {
     }
 
     private static KvorumException notReady() {
-        return new KvorumException(FailureCode.NOT_READY, "The node is still starting or joining a cluster");
+        return new KvorumException(FailureCode.NOT_READY, "The contacted node is still starting or joining a cluster");
     }
 
     /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */

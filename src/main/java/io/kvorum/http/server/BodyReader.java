@@ -83,7 +83,7 @@ public final class BodyReader implements UploadWatch.Upload {
 
     @Override
     public void giveUp(FailureCode code, String why) {
-        if (promise.tryFail(new KvorumException(code, why + "; " + length + " bytes were received"))) {
+        if (promise.tryFail(new KvorumException(code, why + " (" + length + " bytes received)"))) {
             collected = EMPTY;
         }
     }

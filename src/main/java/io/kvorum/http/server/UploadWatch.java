@@ -85,7 +85,8 @@ public final class UploadWatch {
                     "The request body arrived too slowly. Uploads must not stall for more than " + patienceMillis
                             + " ms and must average at least " + LEAST_BYTES_A_SECOND + " bytes per second");
         } else if (watched.looks > 1 && stopping.getAsBoolean()) {
-            watched.upload.giveUp(FailureCode.NOT_READY, "The node is stopping and cannot wait for the request body");
+            watched.upload.giveUp(
+                    FailureCode.NOT_READY, "The node began shutting down before the request body was complete");
         }
     }
 

@@ -74,8 +74,9 @@ final class ClusterMoves implements MovePorts, TopologyListener {
             if (!Objects.equals(last, before)) {
                 throw new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        "It is too late to cancel: the cluster has already switched. It now uses "
-                                + described(last) + ". To go back, request the old layout with \"kvorum cluster set\"");
+                        "It is too late to cancel: the cluster has already switched to the new layout ("
+                                + described(last)
+                                + "). To go back, request the old layout with \"kvorum cluster set\"");
             }
             return after;
         });
@@ -85,27 +86,24 @@ final class ClusterMoves implements MovePorts, TopologyListener {
     public void changed(Topology after, Ring before, Ring now) {
         ElectedLayout layout = after.layout();
         if (!Objects.equals(layout.last(), logged.last())) {
-            LOG.info("The cluster has switched to {}", described(layout.last()));
+            LOG.info("The cluster has switched to the new layout ({})", described(layout.last()));
             if (!Objects.equals(layout.quorum(), logged.quorum())) {
                 warnOfFlags(layout.quorum());
             }
         } else if (logged.isMoving() && !logged.next().equals(layout.next())) {
-            LOG.info("Layout change cancelled: the cluster will not switch to {}", described(logged.next()));
+            LOG.info("Layout change cancelled (proposed {})", described(logged.next()));
         }
         if (layout.isMoving() && !layout.next().equals(logged.next())) {
-            LOG.info("Layout change started: the cluster is moving to {}", described(layout.next()));
+            LOG.info("Layout change started (proposed {})", described(layout.next()));
         }
         logged = layout;
     }
 
     private static String described(Move move) {
-        return "the layout with members " + move.members().ids()
-                + (move.members().zones().isEmpty()
-                        ? ""
-                        : ", zones " + new TreeSet<>(move.members().zones().values()))
-                + (move.quorum() == null
-                        ? ""
-                        : " and quorum settings " + move.quorum().text());
+        TreeSet<String> zones = new TreeSet<>(move.members().zones().values());
+        return "members: " + String.join(", ", move.members().ids())
+                + (zones.isEmpty() ? "" : "; zones: " + String.join(", ", zones))
+                + (move.quorum() == null ? "" : "; quorum settings: " + move.quorum().text());
     }
 
     private void warnOfFlags(QuorumSpec electedOrNull) {

@@ -119,8 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info("This node no longer votes on conditional writes and is removing its copies of their keys."
-                + " The voting nodes still have these keys");
+        LOG.info("This node is no longer a voter for conditional writes and is removing its copies of"
+                + " conditionally written keys. The current voters still have them");
         return storage.discardReservedKeys();
     }
 

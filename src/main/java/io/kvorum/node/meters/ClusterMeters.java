@@ -40,7 +40,7 @@ public final class ClusterMeters {
                 .register(registry);
         Gauge.builder("kvorum.cluster.level", levels, held ->
                         (double) held.levels().own().uses())
-                .description("Protocol and disk format level that this node uses")
+                .description("This node's compatibility level (wire protocol and disk format)")
                 .register(registry);
         Gauge.builder("kvorum.peer.waiting", waitingForPeers)
                 .description("Replica requests queued for peers")

@@ -77,7 +77,8 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "The data transfer finished, but the node could not record this and will repeat it after a restart. {}",
+                "The data transfer finished, but its completion could not be saved. {}."
+                        + " The transfer will run again if the node restarts",
                 failure.getMessage());
     }
 }

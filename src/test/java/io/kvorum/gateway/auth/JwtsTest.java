@@ -399,7 +399,7 @@ class JwtsTest {
                             .text())
                     .contains("Account \\\"cart\\\" does not have monitor permission");
             RawHttp.Answer revoked = metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "old")));
-            assertThat(revoked.text()).contains("Account old has been revoked");
+            assertThat(revoked.text()).contains("Account \\\"old\\\" has been revoked");
             assertThat(revoked.header("WWW-Authenticate")).isEqualTo(INVALID_TOKEN);
         }
     }

@@ -75,7 +75,9 @@ class MoveFaultSchedulesTest {
         assertThat(script.topology(2).layout().isMoving()).isTrue();
         script.drop("");
 
-        assertThat(script.cancel(2)).startsWith(TOO_LATE).contains("to the layout with members [node1, node2, node4]");
+        assertThat(script.cancel(2))
+                .startsWith(TOO_LATE)
+                .containsPattern("to the new layout [(]members: node1, node2, node4[;)]");
         assertThat(script.topology(2).memberIds()).isEqualTo(ids(1, 2, 4));
         assertThat(script.cancel(2)).as("with nothing under way").isEqualTo("ok");
         script.start(1);
