@@ -43,7 +43,8 @@ public record StateFile<T>(
             "voters.json",
             VoterCodec::encode,
             VoterCodec::state,
-            "No action is needed unless \"kvorum cluster status\" shows that conditional writes are blocked");
+            "The node will rebuild the file. No action is needed unless conditional writes fail;"
+                    + " in that case, follow the advice from \"kvorum cluster status\"");
 
     /** The settings by which the keys in the directory were spread over the cluster. */
     static final StateFile<Placement> PLACEMENT = dispensable(
