@@ -104,9 +104,7 @@ public record Caller(Kind kind, String name, Rights rights) {
     public KvorumException lacks(String right, String more) {
         String who = kind == Kind.NODE ? "Node " + name : "Account \"" + name + "\"";
         return new KvorumException(
-                FailureCode.FORBIDDEN,
-                who + " does not have " + right + " permission" + more,
-                Map.of("right", right));
+                FailureCode.FORBIDDEN, who + " does not have " + right + " permission" + more, Map.of("right", right));
     }
 
     /** For the audit trail, for example {@code token:shop}. */

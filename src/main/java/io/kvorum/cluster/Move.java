@@ -21,9 +21,8 @@ public record Move(
         joining = List.copyOf(joining);
         leaving = List.copyOf(leaving);
         if (Math.min(number, epoch) < 1 || Math.max(number, epoch) >= Topology.MAX_EPOCH) {
-            throw new IllegalArgumentException(
-                    "a layout change has a sequence number or epoch outside the range 1 to "
-                            + (Topology.MAX_EPOCH - 1));
+            throw new IllegalArgumentException("a layout change has a sequence number or epoch outside the range 1 to "
+                    + (Topology.MAX_EPOCH - 1));
         }
         if (members.isEmpty()
                 || members.size() > Topology.MAX_MEMBERS

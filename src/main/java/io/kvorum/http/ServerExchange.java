@@ -268,8 +268,7 @@ final class ServerExchange implements Exchange {
                 .after(
                         remainingMillis(deadlineNanos),
                         () -> reader.giveUp(
-                                FailureCode.DEADLINE_EXPIRED,
-                                "The request timed out before its body was complete"));
+                                FailureCode.DEADLINE_EXPIRED, "The request timed out before its body was complete"));
         body.onComplete(ended -> alarm.cancel());
         return PeerCalls.isForward(pattern())
                 ? body.compose(complete -> pollForHangUp(owner.nanoTime()).map(complete))

@@ -68,8 +68,8 @@ public final class SigningWire implements Wire {
                                     + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
         }
         String said = error.isEmpty() ? "" : " The discarded reply said: " + error.replaceAll("[^ -~]", "?");
-        return Future.failedFuture(new IOException(
-                "its reply was not signed with this node's cluster secret. The secret in"
+        return Future.failedFuture(
+                new IOException("its reply was not signed with this node's cluster secret. The secret in"
                         + " access.clusterSecretFile must be the same on both nodes."
                         + said));
     }

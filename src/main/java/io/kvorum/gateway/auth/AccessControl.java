@@ -84,9 +84,8 @@ public final class AccessControl {
             watch(files, NamedFile.open("jwt.keysFile", config.jwt().keysFile()), text -> jwts.take(vertx, text));
         }
         if (config.namesAccounts() && !hasAccounts) {
-            LOG.warn(
-                    "access.accountsFile contains no accounts, so anyone can access this node."
-                            + " Run \"kvorum token create\" to add an account");
+            LOG.warn("access.accountsFile contains no accounts, so anyone can access this node."
+                    + " Run \"kvorum token create\" to add an account");
         }
     }
 

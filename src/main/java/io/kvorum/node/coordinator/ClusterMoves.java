@@ -103,7 +103,9 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         TreeSet<String> zones = new TreeSet<>(move.members().zones().values());
         return "members: " + String.join(", ", move.members().ids())
                 + (zones.isEmpty() ? "" : "; zones: " + String.join(", ", zones))
-                + (move.quorum() == null ? "" : "; quorum settings: " + move.quorum().text());
+                + (move.quorum() == null
+                        ? ""
+                        : "; quorum settings: " + move.quorum().text());
     }
 
     private void warnOfFlags(QuorumSpec electedOrNull) {

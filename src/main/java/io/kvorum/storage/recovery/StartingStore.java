@@ -240,8 +240,7 @@ final class StartingStore {
     }
 
     private StorageException tableIsFull() {
-        return noRoom(
-                "the disk had " + usableBefore + " bytes free and filled up after " + store.size() + " records");
+        return noRoom("the disk had " + usableBefore + " bytes free and filled up after " + store.size() + " records");
     }
 
     /** The last steps before the snapshot that commits a copy: makes sure that it has room, and that no crash costs a damaged table. */

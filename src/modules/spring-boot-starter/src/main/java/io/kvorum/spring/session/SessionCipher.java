@@ -57,8 +57,7 @@ final class SessionCipher {
     private static SecretKeySpec parse(String text, int position, int count) {
         String which = (count == 1 ? "" : "Secret " + position + " of " + count + " in ") + "kvorum.session.secret ";
         // Spring Boot binds an unresolved placeholder as it is, and its name would make a guessable secret.
-        Assert.isTrue(
-                !text.contains("${"), which + "has an unresolved placeholder. Define the variable it refers to");
+        Assert.isTrue(!text.contains("${"), which + "has an unresolved placeholder. Define the variable it refers to");
         Assert.isTrue(
                 text.length() >= MIN_SECRET_LENGTH,
                 which + "must be at least " + MIN_SECRET_LENGTH
