@@ -262,7 +262,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onFailure(failure -> LOG.info(
-                        "Could not send the member list (epoch {}) to {}, but the next request will deliver it. {}",
+                        "Could not send the member list (epoch {}) to {}. It will be sent with the next request to"
+                                + " that node. Cause: {}",
                         current.epoch(),
                         node,
                         failure.getMessage()))

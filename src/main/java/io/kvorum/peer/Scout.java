@@ -107,8 +107,8 @@ public final class Scout {
                         placement == null ? 0 : placement.n(),
                         "Node " + node + " is at " + address);
             } catch (MalformedRecordException e) {
-                return Sighting.unanswered(
-                        address, State.UNKNOWN, "Node " + node + " sent an invalid member list: " + e.getMessage());
+                String fault = e.checksumFailed() ? "a corrupt member list" : "an unusable response. " + e.getMessage();
+                return Sighting.unanswered(address, State.UNKNOWN, "Node " + node + " sent " + fault);
             }
         }
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {

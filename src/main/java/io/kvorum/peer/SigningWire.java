@@ -67,11 +67,11 @@ public final class SigningWire implements Wire {
                                     + PeerHttp.NO_DETAILS
                                     + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
         }
-        String said = error.isEmpty() ? "" : " The discarded reply said: " + error.replaceAll("[^ -~]", "?");
-        return Future.failedFuture(
-                new IOException("its reply was not signed with this node's cluster secret. The secret in"
-                        + " access.clusterSecretFile must be the same on both nodes."
-                        + said));
+        String said = error.isEmpty()
+                ? "its reply was not signed with this node's cluster secret"
+                : "it sent the unverified reply \"" + error.replaceAll("[^ -~]", "?") + "\"";
+        return Future.failedFuture(new IOException(
+                said + ". If this persists, check that both nodes have the same secret in access.clusterSecretFile"));
     }
 
     private static byte[] bytes(Buffer body) {

@@ -139,7 +139,8 @@ public final class FetchCodec {
                 if (wanted.size() == maxKeys) {
                     throw new KvorumException(
                             FailureCode.TOO_LARGE,
-                            "The batch has more than " + maxKeys + " keys (limits.batchRecords)",
+                            "A replica rejected an internal batch of more than " + maxKeys
+                                    + " keys (limits.batchRecords)",
                             Map.of("limit", maxKeys));
                 }
                 wanted.add(wanted(json, token, rules));

@@ -179,7 +179,7 @@ public final class ForwardCodec {
             end++;
         }
         if (end == body.length) {
-            throw MalformedRecordException.content("the second line is missing");
+            throw MalformedRecordException.content("expected 2 lines, got 1");
         }
         int length = body[body.length - 1] == '\n' ? body.length - 1 : body.length;
         Record record = RecordCodec.decode(Arrays.copyOfRange(body, end + 1, Math.max(end + 1, length)));

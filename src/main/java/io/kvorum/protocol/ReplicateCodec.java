@@ -67,7 +67,8 @@ public final class ReplicateCodec {
                 if (batch.size() == maxRecords) {
                     throw new KvorumException(
                             FailureCode.TOO_LARGE,
-                            "The batch has more than " + maxRecords + " records (limits.batchRecords)",
+                            "A replica rejected an internal batch of more than " + maxRecords
+                                    + " records (limits.batchRecords)",
                             Map.of("limit", maxRecords));
                 }
                 batch.add(Arrays.copyOfRange(body, from, end), rules);

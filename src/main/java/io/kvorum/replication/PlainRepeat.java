@@ -54,8 +54,8 @@ final class PlainRepeat {
                     if (own.isReserved()) {
                         throw new KvorumException(
                                 FailureCode.KEY_RESERVED,
-                                "This key is managed by Paxos (usually since a conditional write), so it cannot be"
-                                        + " written directly");
+                                "All writes to this key must go through Paxos, usually because it has been written"
+                                        + " conditionally");
                     }
                     Window rest = restOfWindow(request, own);
                     return barRounds(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))

@@ -56,7 +56,7 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void sourceFailed(String node, Throwable failure, long retryMillis) {
-        LOG.info("Transfer from {} failed and will be retried in {} ms. {}", node, retryMillis, failure.getMessage());
+        LOG.info("Transfer from {} failed; retrying in {} ms. Cause: {}", node, retryMillis, failure.getMessage());
     }
 
     @Override

@@ -126,7 +126,8 @@ final class StoreWalks {
                     .max(Comparator.comparing((OpenWalk walk) -> walk.hasEnded)
                             .thenComparingLong(walk -> now - walk.usedNanos))
                     .orElseThrow(() -> new KvorumException(
-                            FailureCode.OVERLOADED, MAX_WALKS + " record scans are already in progress")));
+                            FailureCode.OVERLOADED,
+                            "The node has reached its limit of " + MAX_WALKS + " concurrent scans")));
         }
         OpenWalk walk = new OpenWalk(opened++);
         walks.add(walk);

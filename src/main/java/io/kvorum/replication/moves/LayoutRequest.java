@@ -31,8 +31,9 @@ public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List
         if (!unknown.isEmpty()) {
             throw new KvorumException(
                     FailureCode.UNKNOWN_MEMBER,
-                    "The cluster has no node named " + MovePlanner.names(unknown) + " (known nodes: "
-                            + MovePlanner.names(topology.nodeIds()) + "). To add a node, start it with --join first",
+                    (unknown.size() == 1 ? "Unknown node: " : "Unknown nodes: ") + MovePlanner.names(unknown)
+                            + " (known nodes: " + MovePlanner.names(topology.nodeIds())
+                            + "). To add a node, start it with --join first",
                     Map.of("id", unknown.get(0)));
         }
         return new LayoutChange(

@@ -124,8 +124,9 @@ final class ReceiptAnswers {
         }
         throw new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "This write was already applied, but the original response is unavailable because the value is larger than "
-                        + LARGEST_VALUE + " bytes. Do not retry; read the key to get its current value",
+                "This write was already applied. Its response cannot be replayed, because responses are not kept for"
+                        + " values larger than " + LARGEST_VALUE
+                        + " bytes. Do not retry; read the key to get its current value",
                 Map.of(Attempt.REPEATABLE, false));
     }
 }

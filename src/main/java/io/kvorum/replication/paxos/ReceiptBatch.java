@@ -226,10 +226,11 @@ final class ReceiptBatch implements Change {
         String why = ageMillis > keepMillis
                 ? "The write id has expired. Its timestamp is " + ageMillis + " ms old, and the limit is " + keepMillis
                         + " ms. Check the client's clock"
-                : "Could not check whether this write is a duplicate, because of a concurrent write to the same key";
+                : "A concurrent write to this key prevented the duplicate check";
         return entry.attempt.first() && !entry.isInDoubt
                 ? new KvorumException(
-                        FailureCode.ID_TOO_OLD, why + ". This attempt was not applied; retry with a new id")
+                        FailureCode.ID_TOO_OLD,
+                        why + ". This was the first attempt and it was not applied, so you can retry with a new id")
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
                         why + ". Your write may or may not have been applied; read the key to find out",

@@ -46,7 +46,7 @@ class LayoutRequestTest {
     @Test
     void named_nodes_that_are_no_members_join_and_all_that_are_not_named_leave() {
         assertThat(members("aabde")).isEqualTo(new LayoutChange(null, null, ids("de"), ids("cf")));
-        assertThatThrownBy(() -> members("abx")).hasMessageContaining("has no node named x");
+        assertThatThrownBy(() -> members("abx")).hasMessageContaining("Unknown node: x");
     }
 
     @Test

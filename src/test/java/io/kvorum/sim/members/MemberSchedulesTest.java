@@ -144,7 +144,7 @@ class MemberSchedulesTest {
         script.join(1, 3);
         script.start(3);
         script.pass(1_000);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 2 of its 2 voting nodes", "node2 is not responding");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "needs both of its voting nodes", "node2 is not responding");
         script.start(2);
         assertValueStandsAmong(1, 2, 3);
     }

@@ -47,9 +47,8 @@ record StallReason(String text, boolean mayPass) {
 
     static StallReason tooFew(StatusTally tally, int n) {
         return new StallReason(
-                "With quorum.n=" + n + ", the cluster needs " + VoterList.majorityOf(n)
-                        + " members but has only "
-                        + tally.own().members().size()
+                "The cluster needs " + VoterList.majorityOf(n) + " members (a majority of quorum.n=" + n
+                        + ") but has only " + tally.own().members().size()
                         + ". Add a node with \"kvorum server --join\"",
                 false);
     }
@@ -74,14 +73,15 @@ record StallReason(String text, boolean mayPass) {
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
                 .toList();
+        int size = voters.voters().size();
+        String needed = size == 1 ? "its only voting node" : voters.majority() + " of its " + size + " voting nodes";
         return new StallReason(
-                "The cluster needs " + voters.majority() + " of its "
-                        + voters.voters().size() + " voting nodes, but "
+                "The cluster needs " + (size == 2 ? "both of its voting nodes" : needed) + ", but "
                         + described(tally, others)
                         + (others.size() == 1
                                 ? ". Restart it with its original data directory"
                                 : ". Restart them with their original data directories")
-                        + ". If that is impossible, " + CONFIRM + " to make the current members the voting nodes",
+                        + ". If that is impossible, " + CONFIRM + " to continue with the current members",
                 true);
     }
 
@@ -90,11 +90,11 @@ record StallReason(String text, boolean mayPass) {
                 .filter(voter -> tally.reportOf(voter) == null)
                 .toList();
         return new StallReason(
-                "The node is still copying keys"
+                "Keys are still being copied from other nodes"
                         + (gone.isEmpty() ? "" : ", but " + described(tally, gone))
-                        + (troubles.isEmpty() ? "" : ". It is retrying after an error: " + String.join(". ", troubles))
-                        + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for it to finish" : "")
-                        + ". If a majority of a key's replicas are gone for good, " + CONFIRM
+                        + (troubles.isEmpty() ? "" : ". The copy will be retried (" + String.join("; ", troubles) + ")")
+                        + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for the copy to finish" : "")
+                        + ". If a majority of a key's replicas are permanently lost, " + CONFIRM
                         + " to continue with the surviving data",
                 true);
     }
