@@ -22,7 +22,10 @@ public final class Accounts {
     /** @throws IllegalArgumentException when two have the same name, token, certificate or JWT subject */
     public Accounts(Collection<Account> accounts) {
         for (Account account : accounts) {
-            requireFirst(byName.put(account.name(), account), account, "name");
+            if (byName.put(account.name(), account) != null) {
+                throw new IllegalArgumentException(
+                        "two accounts have the same name, \"" + account.name() + "\"; remove one of them");
+            }
             if (account.jwtSubject() != null) {
                 requireFirst(byJwtSubject.put(account.jwtSubject(), account), account, "JWT subject");
             } else if (account.sha256() == null) {
@@ -37,7 +40,7 @@ public final class Accounts {
     private static void requireFirst(Account before, Account account, String what) {
         if (before != null) {
             throw new IllegalArgumentException("accounts \"" + before.name() + "\" and \"" + account.name()
-                    + "\" have the same " + what + "; keep one of them");
+                    + "\" have the same " + what + "; remove one of them");
         }
     }
 

@@ -72,7 +72,7 @@ public record Caller(Kind kind, String name, Rights rights) {
     /** Refuses with FORBIDDEN unless the caller may read every key that begins with the prefix. */
     public void requireAllUnder(String prefix) {
         if (!rights.mayRead(prefix)) {
-            throw lacks(Rights.READ, " for some of the watched keys; " + reach(Rights.READ, rights.read()));
+            throw lacks(Rights.READ, " for this prefix; " + reach(Rights.READ, rights.read()));
         }
     }
 

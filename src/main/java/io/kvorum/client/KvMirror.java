@@ -249,7 +249,7 @@ public final class KvMirror implements AutoCloseable {
             try {
                 listener.accept(news);
             } catch (RuntimeException | AssertionError thrown) {
-                LOG.warn("A mirror listener threw an exception; the mirror continues", thrown);
+                LOG.warn("A mirror listener threw an exception; the mirror is still running", thrown);
             }
         }
         lag.listenersTook(clock.nanoTime() - startNanos);

@@ -35,8 +35,7 @@ public record TlsConfig(
                     + " signed by these CAs.");
     static final ConfigField<String> CLIENT_AUTHORITIES_FILE = FileType.field(
             "tls.clientAuthoritiesFile",
-            "Additional CA certificates in PEM. Certificates they sign can identify an account, but"
-                    + " never a node.");
+            "PEM file of additional CAs. Certificates signed by these CAs authenticate clients, but not nodes.");
     static final ConfigField<String> NODE_COMMON_NAME = ConfigField.of(
             "tls.nodeCommonName",
             new OptionalType<>(new TextType("1 to 64 characters", "^[^\\x00-\\x1f]{1,64}$")),

@@ -193,7 +193,7 @@ class SecuredCommandsTest extends CliTest {
         as("root", "backup", backup.toString()).succeeded();
         as("blind", "restore", backup.toString()).failed(1, "forbidden");
         assertThat(as("shop", "export").err()).contains("warning: only the keys");
-        assertThat(as("blind", "delete", "--all", "--yes").err()).contains("keys may remain");
+        assertThat(as("blind", "delete", "--all", "--yes").err()).contains("keys may not have been deleted");
     }
 
     /** Waits for a member that is none of the servers. */

@@ -210,8 +210,8 @@ public final class BackupCommand extends ClientCommand {
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
                     "This account can read only some of the keys" + Writing.under(prefix)
-                            + ". Use an account created with --read '" + prefix
-                            + "', or choose a narrower --prefix");
+                            + ". Use an account that can read all of them (created with --read '" + prefix
+                            + "'), or limit the backup with " + (prefix.isEmpty() ? "--prefix" : "a longer --prefix"));
         });
         if (partial) {
             cluster.acceptTooFewReplicas();

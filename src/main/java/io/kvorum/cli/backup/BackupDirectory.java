@@ -93,7 +93,7 @@ final class BackupDirectory {
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
         String lead = paths.size() == 1
-                ? "the newest backup is "
+                ? "using the newest backup, "
                 : doubt(backups) + ". Verifying " + paths.size() + " backups: ";
         console.tell(lead + String.join(", ", paths));
         return paths;

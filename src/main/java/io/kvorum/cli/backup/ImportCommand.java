@@ -101,9 +101,9 @@ public final class ImportCommand extends ClientCommand {
                     // No failure, because the export of an empty cluster is an empty file.
                     console()
                             .tell("warning: " + Input.name(file)
-                                    + " contains no keys. Check the command that created it");
+                                    + " contains no keys. Check the command that produced the data");
                 }
-                console().println("imported " + Writing.outcome(run));
+                console().println("imported " + Writing.outcome(run, ""));
             }
         }));
     }

@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys. Keys restored this way will always require a majority of"
-                    + " replicas for reads and writes, even if R or W is lower.")
+            description = "Restore only missing keys. This uses conditional writes, so later reads and writes of"
+                    + " these keys need a majority of replicas, even if R or W is lower.")
     private boolean missingOnly;
 
     @Option(
@@ -120,7 +120,8 @@ public final class RestoreCommand extends ClientCommand {
         if (prefix != null && run.foundNothing()) {
             console().tell("warning: the backup has no keys" + Writing.under(prefix));
         }
-        console().println((dryRun ? forecast(run) : "restored " + Writing.outcome(run)) + coverage(run, backup, scope));
+        String summary = dryRun ? forecast(run, scope) : "restored " + Writing.outcome(run, scope);
+        console().println(summary + coverage(run, backup, scope));
         // A pipe tells it only at its end.
         if (backup.isIncomplete() && !partial) {
             throw CliException.incomplete("The backup is partial");
@@ -129,8 +130,8 @@ public final class RestoreCommand extends ClientCommand {
 
     private static String narrower(String wanted, String held) throws IOException {
         if (!wanted.startsWith(held) && !held.startsWith(wanted)) {
-            throw new IOException("the backup has no keys" + Writing.under(wanted)
-                    + ", because it was created with --prefix \"" + held + "\"");
+            throw new IOException("the backup contains only keys" + Writing.under(held)
+                    + ", so nothing matches --prefix \"" + wanted + "\"");
         }
         return wanted.startsWith(held) ? wanted : held;
     }
@@ -164,20 +165,20 @@ public final class RestoreCommand extends ClientCommand {
                         : " with --overwrite. It starts from the beginning");
     }
 
-    private String forecast(ImportRun run) {
+    private String forecast(ImportRun run, String scope) {
         String existing = missingOnly
                 ? ", keep " + run.existing() + " already in the cluster"
                 : " (" + run.existing() + " already in the cluster)";
         return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
+                + Writing.under(scope)
                 + (run.existing() == 0 ? "" : existing)
-                + (run.ended() == 0 ? "" : " and skip " + run.ended() + " that had expired");
+                + (run.ended() == 0 ? "" : " and skip " + run.ended() + " expired");
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {
-        String only = scope.isEmpty() ? "" : ", only keys" + Writing.under(scope);
         if (backup.isIncomplete()) {
-            return only + " (the backup is partial, so some keys may be missing)";
+            return " (the backup is partial, so some keys may be missing)";
         }
-        return scope.isEmpty() && run.ended() + run.existing() == 0 ? ", the entire backup" : only;
+        return scope.isEmpty() && run.ended() + run.existing() == 0 ? ", the entire backup" : "";
     }
 }

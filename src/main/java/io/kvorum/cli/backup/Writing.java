@@ -26,10 +26,11 @@ public final class Writing {
     }
 
     /** How many keys were written, and how many skipped. */
-    static String outcome(ImportRun run) {
+    static String outcome(ImportRun run, String prefix) {
         return keys(run.keys())
+                + under(prefix)
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
-                + (run.ended() == 0 ? "" : ", skipped " + run.ended() + " that had expired");
+                + (run.ended() == 0 ? "" : ", skipped " + run.ended() + " expired");
     }
 
     /**
@@ -49,8 +50,8 @@ public final class Writing {
                 throw new CliException(
                         Exit.ERROR,
                         "not_taken",
-                        (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + outcome(run)) + "; " + run.refused()
-                                + " rejected (see above)");
+                        (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + outcome(run, ""))
+                                + ". See the errors above for the " + keys(run.refused()) + " that failed");
             }
             return run;
         }

@@ -170,7 +170,7 @@ public final class ClusterCommand {
                         + " Otherwise, two conflicting writes could both succeed."
             },
             exitCodeList = {
-                "0:the current members are the Paxos voters",
+                "0:the current members were confirmed, so conditional writes can resume",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
                 "4:the change was rejected, for example because the cluster has too few members or a former voter is"

@@ -47,23 +47,27 @@ final class LayoutNotes {
             }
         }
         return byFailures.entrySet().stream()
-                .map(group -> group.getKey() + operations(group.getValue()) + ".")
+                .map(group -> group.getKey().formatted(operations(group.getValue())))
                 .toList();
     }
 
-    /** The sentence up to the names of the requests. */
+    /** The text, with a placeholder for the names of the requests. */
     private static String failures(JsonObject tolerance) {
         int nodes = tolerance.getInteger("nodes");
         if (nodes == 0) {
-            return "Any further node failure can interrupt ";
+            return "Any further node failure can interrupt %s.";
         }
         Boolean zone = tolerance.getBoolean("zone");
         return "The cluster can lose " + (nodes == 1 ? "one node" : nodes + " nodes")
-                + (zone == null ? "" : zone ? ", or one zone," : ", but not necessarily a whole zone,")
-                + " and still serve ";
+                + (Boolean.TRUE.equals(zone) ? ", or one zone," : "")
+                + " and still serve %s."
+                + (Boolean.FALSE.equals(zone) ? " Losing a whole zone may interrupt them." : "");
     }
 
     private static String operations(List<String> requests) {
+        if (requests.equals(List.of("writes", "conditional writes"))) {
+            return "writes, including conditional writes";
+        }
         boolean isAll = REQUESTS.stream().allMatch(kind -> requests.containsAll(kind.getValue()));
         return isAll ? "all operations" : LayoutText.listed(requests);
     }

@@ -86,8 +86,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the deployed nodes (id=host:port,...). With --keep, do nothing unless the"
-                    + " file exists and lists a node that --keep omits.")
+            description = "File listing the deployed nodes (id=host:port,...). The cluster is changed only if --keep"
+                    + " would remove one of these nodes. A missing file means no change.")
     private String peersFile;
 
     @Option(
@@ -126,7 +126,7 @@ public final class SetCommand extends ClientCommand {
     protected void execute() {
         check();
         if (peersFile != null && ids(keep).containsAll(deployed())) {
-            console().tell("--keep includes every deployed node, so there is nothing to change");
+            console().tell("--keep lists every node in the peers file, so there is nothing to change");
             return;
         }
         if (cancel) {
@@ -268,7 +268,8 @@ public final class SetCommand extends ClientCommand {
             throw new CliException(
                     Exit.NOT_FOUND,
                     FailureCode.UNKNOWN_MEMBER.code(),
-                    "--keep matches no node in the cluster. Known nodes: " + String.join(", ", nodes));
+                    "No node in --keep \"" + keep + "\" belongs to the cluster. Known nodes: "
+                            + String.join(", ", nodes));
         }
         return kept.size() == nodes.size() ? null : kept;
     }

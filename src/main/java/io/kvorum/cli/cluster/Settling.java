@@ -3,17 +3,17 @@ package io.kvorum.cli.cluster;
 import io.kvorum.cluster.VotingStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** How far the members are with a change of their list, by what each of them says of itself. */
 final class Settling {
     private final SortedMap<String, Stage> behind = new TreeMap<>();
-    private final SortedSet<String> hindrances = new TreeSet<>();
+    private final SortedMap<String, List<String>> hindrances = new TreeMap<>();
     private final Map<String, JsonObject> healths;
 
     private enum Stage {
@@ -80,7 +80,9 @@ final class Settling {
             if (VotingStatus.CHANGING.equals(voting.getString("state"))) {
                 behind.putIfAbsent(node.getString("id"), Stage.ELECTING);
             } else if (VotingStatus.WAITING.equals(voting.getString("state"))) {
-                hindrances.add(voting.getString("detail"));
+                hindrances
+                        .computeIfAbsent(voting.getString("detail"), first -> new ArrayList<>())
+                        .add(node.getString("id"));
             }
         }
         return this;
@@ -97,11 +99,13 @@ final class Settling {
      * @param safe what may be done if they have followed
      */
     String conclusion(String safe) {
+        String reasons = hindrances.entrySet().stream()
+                .map(reason -> "Reported by " + LayoutText.listed(reason.getValue()) + ": " + reason.getKey())
+                .collect(Collectors.joining(". "));
         return hindrances.isEmpty()
-                ? "all members have received their keys; " + safe
-                : "all keys were copied, but do not stop any node yet. Conditional writes are blocked, and even a"
-                        + " removed node may be needed to unblock them. "
-                        + String.join(" ", hindrances);
+                ? "all keys have been transferred; " + safe
+                : "do not stop any node yet, because even a removed node may be needed to unblock conditional writes. "
+                        + reasons;
     }
 
     boolean isSilent(String id) {

@@ -165,11 +165,11 @@ public final class StatusCommand extends ClientCommand {
             }
         }
         String groups = byDigest.entrySet().stream()
-                .map(group -> group.getKey() + " on " + LayoutText.listed(group.getValue()))
-                .collect(Collectors.joining(", and "));
+                .map(group -> String.join(", ", group.getValue()) + ": checksum " + group.getKey())
+                .collect(Collectors.joining("; "));
         return byDigest.size() < 2
                 ? ""
-                : ("%n%nAccount settings differ between nodes: their checksum is %s. Give all nodes the same"
+                : ("%n%nAccount settings differ between nodes (%s). Give all nodes the same"
                                 + " access.accountsFile and jwt settings.")
                         .formatted(groups);
     }

@@ -148,7 +148,9 @@ public final class DeleteCommand extends ClientCommand {
                 KeyPages.each(session, client, list, page -> {
                     deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
                     if (page.partial() && page.next() == null) {
-                        console().tell("warning: some keys may remain, because this account cannot read all keys");
+                        console()
+                                .tell("warning: some keys may not have been deleted, because this account is not"
+                                        + " allowed to list all of them");
                     }
                 });
             }

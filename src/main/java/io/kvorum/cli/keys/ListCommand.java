@@ -52,7 +52,8 @@ public final class ListCommand extends ClientCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Group keys by their prefix up to the next TEXT, and print each group as one entry.")
+            description = "Group keys like directories, with TEXT as the separator. Prints one entry for each group"
+                    + " directly under --prefix.")
     private String delimiter;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to print.")

@@ -92,7 +92,7 @@ class BackupCommandsTest extends CliTest {
 
         Outcome restored = run("restore", backups, "--server", anotherNode().endpoint());
         assertThat(restored.out()).isEqualTo("restored 3 keys, the entire backup\n");
-        assertThat(restored.err()).contains("the newest backup is " + backups);
+        assertThat(restored.err()).contains("using the newest backup, " + backups);
 
         node.store("a", "v");
         run("backup", "--dir", backups, "--prefix", "a").succeeded();

@@ -24,7 +24,7 @@ class ImportCommandTest extends CliTest {
     void a_time_without_a_zone_is_read_in_the_zone_of_the_flag() {
         stdin = "key,value,expires\na,1,2020-01-01 00:00:00\n".getBytes(StandardCharsets.UTF_8);
         assertThat(run("import", "-").err()).contains("line 2", "--time-zone");
-        assertThat(run("import", "-", "--time-zone", "UTC").succeeded().out()).contains("skipped 1 that had expired");
+        assertThat(run("import", "-", "--time-zone", "UTC").succeeded().out()).contains("skipped 1 expired");
     }
 
     @ParameterizedTest

@@ -277,13 +277,13 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", backup.toString(), "--overwrite")
                         .succeeded()
                         .out())
-                .isEqualTo("restored 0 keys, skipped 1 that had expired\n");
+                .isEqualTo("restored 0 keys, skipped 1 expired\n");
         Path table = file("table", "id,until,value,TTL\nlock:nightly,2020-01-01T00:00:00Z,x,1\nb,, 2,1\n");
         String[] flags = {"--key-column=id", "--expires-column=until", "--ignore-column=TTL", "--spaces=trim"};
         assertThat(kvorum("import", table.toString(), flags[0], flags[1], flags[2], flags[3])
                         .succeeded()
                         .out())
-                .isEqualTo("imported 1 key, skipped 1 that had expired\n");
+                .isEqualTo("imported 1 key, skipped 1 expired\n");
         assertThat(exported())
                 .isEqualTo(parsed("{\"key\":\"b\",\"value\":\"2\"}\n{\"key\":\"lock:nightly\",\"value\":\"today\"}"));
     }
@@ -480,7 +480,7 @@ class TransferCommandsTest {
                 .anyMatch(line -> line.equals("kvorum: line 2: key \"b\": missing field \"value\" or \"valueBase64\""))
                 .anyMatch(line -> line.startsWith("kvorum: line 3: key \"xxx") && line.endsWith("(invalid_key)"))
                 .last()
-                .isEqualTo("kvorum: Wrote 1 key; 2 rejected (see above) (not_taken)");
+                .isEqualTo("kvorum: Wrote 1 key. See the errors above for the 2 keys that failed (not_taken)");
         assertThat(exported()).isEqualTo(parsed("{\"key\":\"a\",\"value\":\"1\"}"));
     }
 
@@ -506,7 +506,7 @@ class TransferCommandsTest {
                         .out())
                 .startsWith("would restore 5 keys (2 already in the cluster)");
         assertThat(kvorum("restore", part.toString(), "--dry-run").succeeded().out())
-                .isEqualTo("would restore 3 keys, only keys with the prefix \"k0001\"\n");
+                .isEqualTo("would restore 3 keys with the prefix \"k0001\"\n");
         assertThat(kvorum("restore", all, "--prefix", "typo").err()).contains("warning: the backup has no keys");
         kvorum("restore", all, "--prefix", "k0000").failed(4, "not_empty");
         kvorum("restore", part.toString(), "--prefix", "k0000").failed(1, "error");

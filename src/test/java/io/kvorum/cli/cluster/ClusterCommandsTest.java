@@ -277,7 +277,7 @@ class ClusterCommandsTest extends CliTest {
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").out())
                 .contains(
-                        "Account settings differ between nodes: their checksum is 0a1b on node1, and none on node-two.");
+                        "Account settings differ between nodes (node1: checksum 0a1b; node-two: checksum none).");
     }
 
     @Test

@@ -56,7 +56,7 @@ class WaitOptionTest extends CliTest {
                         "kvorum: waiting: node4 is starting",
                         "kvorum: waiting: node4 has not seen the change yet",
                         "kvorum: waiting: node4 is receiving keys (7 so far)",
-                        "kvorum: all members have received their keys; it is safe to make the next change");
+                        "kvorum: all keys have been transferred; it is safe to make the next change");
     }
 
     @Test
@@ -66,7 +66,7 @@ class WaitOptionTest extends CliTest {
         assertThat(run("cluster", "leave", "node5", "--wait").err().lines())
                 .containsExactly(
                         "kvorum: waiting: node4 is updating the list of nodes that vote on conditional writes",
-                        "kvorum: all members have received their keys; you can now stop node5");
+                        "kvorum: all keys have been transferred; you can now stop node5");
     }
 
     @Test
@@ -107,7 +107,7 @@ class WaitOptionTest extends CliTest {
         assertThat(left.err().lines())
                 .containsExactly(
                         "kvorum: waiting: node1 has not seen the change yet",
-                        "kvorum: all members have received their keys; you can now stop node5");
+                        "kvorum: all keys have been transferred; you can now stop node5");
     }
 
     /** As those of a cluster in containers are: the servers that the command was given say who they are. */

@@ -262,7 +262,7 @@ class WatchRoutesTest {
         String[] token = {"Authorization", accounts.bearer("shop", "read:app/")};
         serve(accounts.setting());
         assertThat(api.send("GET", WATCH).status()).isEqualTo(401);
-        assertRefused(api.send("GET", "/kv?prefix=app&watch", token), 403, "some of the watched keys");
+        assertRefused(api.send("GET", "/kv?prefix=app&watch", token), 403, "read permission for this prefix");
         assertRefused(api.send("GET", "/kv/other?watch", token), 403, "for this key");
         assertRefused(api.send("GET", "/kv/other?wait=1s", token), 403, "for this key");
 
