@@ -12,9 +12,8 @@ import java.util.List;
  * @param mayPass whether it may be over in a moment although nobody does anything
  */
 record StallReason(String text, boolean mayPass) {
-    static final StallReason STARTING =
-            new StallReason("The node has just started and is waiting to hear from another member", true);
-    static final StallReason DISK = new StallReason("The node cannot write voters.json. Free up disk space", false);
+    static final StallReason STARTING = new StallReason("Waiting to hear from another member after startup", true);
+    static final StallReason DISK = new StallReason("Cannot write voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
             "make sure that all former members are permanently stopped, then run \"kvorum cluster confirm\"";
@@ -35,8 +34,8 @@ record StallReason(String text, boolean mayPass) {
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "The node disagrees with " + names(tally.rivals()) + " on the list of voting nodes."
-                            + " If this persists, " + CONFIRM,
+                    "The list of voting nodes is different on " + names(tally.rivals()) + ". If this persists, "
+                            + CONFIRM,
                     true);
         }
         if (!tally.isUpToDate()) {
@@ -100,6 +99,9 @@ record StallReason(String text, boolean mayPass) {
     }
 
     private static String described(StatusTally tally, List<Voter> voters) {
+        if (voters.size() > 1 && voters.stream().noneMatch(voter -> tally.answers(voter.id()))) {
+            return names(voters.stream().map(Voter::id).toList()) + " are not responding";
+        }
         return names(voters.stream()
                 .map(voter -> voter.id() + " " + fate(tally, voter))
                 .toList());
