@@ -86,8 +86,9 @@ public record MemberEntry(
             }
         });
         if ((describedAt == 0) != attributes.isEmpty() || describedAt < 0) {
-            throw new IllegalArgumentException("the epoch of " + member.id() + "'s attributes must be "
-                    + (attributes.isEmpty() ? "0 when there are none" : "at least 1") + ", got " + describedAt);
+            throw new IllegalArgumentException("the attribute epoch of " + member.id() + " must be "
+                    + (attributes.isEmpty() ? "0 because the node has no attributes" : "at least 1") + ", got "
+                    + describedAt);
         }
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

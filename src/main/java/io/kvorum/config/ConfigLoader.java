@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,7 +141,8 @@ public final class ConfigLoader {
             }
         } catch (IOException e) {
             boolean missing = !Files.exists(file);
-            String found = missing ? "no such file" : "cannot read the file (" + e.getMessage() + ")";
+            String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            String found = missing ? "no such file" : "cannot read the file (" + reason + ")";
             fileIsUnusable(name, found, "a readable JSON file");
         }
     }

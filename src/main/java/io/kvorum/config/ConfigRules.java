@@ -152,9 +152,8 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String expected = "different from this node's id" + by(settings, NodeConfig.ID)
-                        + "; if the entry is meant to be this node, change its address from " + peer.address()
-                        + " to match http.advertised";
+                String expected = "another node's id; if the entry is this node, change its address from "
+                        + peer.address() + " to match http.advertised";
                 errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);

@@ -71,7 +71,7 @@ final class ConfigWarnings {
                     + quorum.n() + "): a read may miss an acknowledged write. Increase w or r.");
         }
         if (quorum.n() == 1 && (!cluster.peers().isEmpty() || cluster.join() != null)) {
-            warnings.add("quorum.n is 1 although there are other members: each key has one copy, which is"
+            warnings.add("quorum.n is 1 in a multi-node cluster, so each key has only one copy and is"
                     + " lost if its node's disk fails. Run \"kvorum cluster set --n 3\", and remove quorum.n"
                     + " from the configuration.");
         }

@@ -13,8 +13,8 @@ import java.util.Objects;
  *     wildcard); null when it follows host and port
  * @param idleTimeoutMs ms, default 60000, 100..3600000; longer than {@code quorum.maxTimeoutMs}
  * @param transport default auto, one of auto, io_uring, epoll, jdk; how sockets are waited for and written to
- * @param hosts default [], at most 100, each a host name without a port; empty for any
- * @param origins default [], at most 100, each an origin like https://shop.example.com, without a path
+ * @param hosts default [], up to 100 entries, each a host name without a port; empty for any
+ * @param origins default [], up to 100 entries, each an origin like https://shop.example.com (no path)
  * @param console default true, true or false; whether the node serves the web console
  */
 public record HttpConfig(
@@ -85,7 +85,7 @@ public record HttpConfig(
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(
-                    "an origin like https://shop.example.com, without a path",
+                    "an origin like https://shop.example.com (no path)",
                     "^[A-Za-z][A-Za-z0-9+.-]*://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$")),
             List.of(),
             "Origins whose web pages may call the API (CORS).");

@@ -34,7 +34,7 @@ public final class Libraries {
         if (!LACKING.isEmpty()) {
             throw new IllegalStateException("Cannot " + action
                     + ": the classpath has incompatible library versions. io.kvorum:kvorum requires "
-                    + String.join(" and ", LACKING) + ". To avoid the conflict, depend on io.kvorum:" + artifact
+                    + String.join(", ", LACKING) + ". To avoid the conflict, depend on io.kvorum:" + artifact
                     + " instead.");
         }
     }

@@ -101,7 +101,7 @@ public record LimitsConfig(
             8192,
             1_099_511_627_776L,
             "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers may"
-                    + " use half as much in addition.");
+                    + " use an additional 50% of this.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");

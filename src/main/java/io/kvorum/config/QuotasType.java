@@ -21,7 +21,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final long MOST_BYTES = 1L << 50;
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
-    private static final String LIMITS = "bytes, KiB, MiB, GiB, TiB or a percentage, such as 2GiB or 40%";
+    private static final String LIMITS = "a size such as 2GiB or a percentage such as 40%";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {

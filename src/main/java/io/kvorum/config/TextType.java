@@ -70,7 +70,7 @@ final class TextType extends ConfigType<String> {
 
     @Override
     String expected() {
-        return "a string (" + what + ")";
+        return "a string containing " + what;
     }
 
     @Override

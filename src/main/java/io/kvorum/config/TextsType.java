@@ -22,7 +22,8 @@ final class TextsType extends ConfigType<List<String>> {
     @Override
     List<String> fromJson(JsonNode json, Complaint complaint) {
         if (!json.isArray() || !items(json).allMatch(JsonNode::isTextual)) {
-            complaint.add("", show(json), expected());
+            String wanted = json.isTextual() ? "an array of strings; enclose the value in square brackets" : expected();
+            complaint.add("", show(json), wanted);
             return List.of();
         }
         return items(json).map(JsonNode::textValue).toList();
@@ -68,7 +69,7 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     String range() {
-        return "at most " + MOST + ", each " + item.range();
+        return "up to " + MOST + " entries, each " + item.range();
     }
 
     @Override

@@ -268,7 +268,8 @@ public final class Batch {
     }
 
     private byte[] problem(Place place, Throwable failure) {
-        KvorumException known = InternalErrors.known("An item in batch " + requestId, failure);
+        String what = requestId == null ? "A batch item" : "An item in batch " + requestId;
+        KvorumException known = InternalErrors.known(what, failure);
         Map<String, Object> facts = new LinkedHashMap<>();
         if (place.line > 0) {
             facts.put("line", place.line);

@@ -291,7 +291,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
             case START_ARRAY -> "an array";
             case VALUE_NULL -> "null";
             case VALUE_STRING -> "a string";
-            case VALUE_NUMBER_INT -> kind == Kind.NUMBER ? "a number that is out of range" : "a number";
+            case VALUE_NUMBER_INT -> kind == Kind.NUMBER ? "one that does not fit in 64 bits" : "a number";
             case VALUE_NUMBER_FLOAT -> "a floating-point number";
             default -> token.asString();
         };

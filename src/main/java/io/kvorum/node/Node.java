@@ -367,10 +367,10 @@ public final class Node {
     private Void openDisk(Path directory) {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
-                    "This node is starting empty, but data for a different node id, {}, exists in {}."
-                            + " Check whether node.id was changed",
-                    unused.getFileName(),
-                    unused);
+                    "Node {} is starting with no data, but {} contains data for {}. Check whether node.id was changed",
+                    directory.getFileName(),
+                    unused,
+                    unused.getFileName());
         }
         disk = FileDisk.open(directory);
         tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));

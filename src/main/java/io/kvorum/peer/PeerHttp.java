@@ -182,7 +182,7 @@ final class PeerHttp {
         KvorumException problem = problem(reply);
         return problem.code() == FailureCode.TLS_REQUIRED
                 ? "requires TLS (tls.mode=required), but this node connected without TLS. Enable TLS on this node"
-                : "rejected this node's request. " + problem.getMessage();
+                : "denied access. " + problem.getMessage();
     }
 
     static KvorumException problem(Wire.Reply response) {
@@ -246,6 +246,10 @@ final class PeerHttp {
             return new KvorumException(FailureCode.OVERLOADED, where + " is busy: all connections to it are in use");
         }
         String why = String.valueOf(failure.getMessage());
+        if (failure instanceof IOException && failure.getCause() instanceof KvorumException) {
+            // A reply came, but SigningWire could not verify it.
+            return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + " sent " + why);
+        }
         return new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN, where + (why.startsWith(OTHER_NODE) ? UNREACHABLE : SILENT) + why);
     }

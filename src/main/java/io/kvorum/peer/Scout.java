@@ -143,7 +143,7 @@ public final class Scout {
                         life,
                         null,
                         speaks,
-                        "Node " + node + " at " + address + " has not joined a cluster yet")
+                        "Node " + node + " at " + address + " is reachable but not yet in a cluster")
                 : new Sighting(
                         address, State.STARTING, node, life, null, "Node " + node + " at " + address + " is starting");
     }

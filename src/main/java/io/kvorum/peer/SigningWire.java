@@ -1,6 +1,8 @@
 package io.kvorum.peer;
 
 import io.kvorum.access.ClusterSecret;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.protocol.InternalHeaders;
@@ -59,7 +61,8 @@ public final class SigningWire implements Wire {
         if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
             return Future.succeededFuture(reply);
         }
-        String error = reply.status() / 100 == 2 ? "" : PeerHttp.problem(reply).getMessage();
+        KvorumException problem = PeerHttp.problem(reply);
+        String error = reply.status() / 100 == 2 ? "" : problem.getMessage();
         if (error.endsWith(PeerHttp.NO_DETAILS)) {
             return Future.failedFuture(
                     new IOException(
@@ -68,10 +71,13 @@ public final class SigningWire implements Wire {
                                     + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
         }
         String said = error.isEmpty()
-                ? "its reply was not signed with this node's cluster secret"
-                : "it sent the unverified reply \"" + error.replaceAll("[^ -~]", "?") + "\"";
-        return Future.failedFuture(new IOException(
-                said + ". If this persists, check that both nodes have the same secret in access.clusterSecretFile"));
+                ? "a reply that was not signed with this node's cluster secret"
+                : "the unverified reply \"" + error.replaceAll("[^ -~]", "?") + "\"";
+        // A failed authentication comes with its own remedy.
+        String advice = problem.code() == FailureCode.UNAUTHENTICATED
+                ? ""
+                : ". If this persists, check that both nodes have the same secret in access.clusterSecretFile";
+        return Future.failedFuture(new IOException(said + advice, problem));
     }
 
     private static byte[] bytes(Buffer body) {

@@ -136,7 +136,7 @@ public final class FileWatch {
 
         private void report(String fault) {
             reported = fault;
-            LOG.warn("Reload failed, so the previously loaded files stay in effect. {}", fault);
+            LOG.warn("Reload failed; keeping the previous configuration. {}", fault);
         }
     }
 }

@@ -125,8 +125,8 @@ class KvorumConfigTest {
                 "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w (1) + quorum.r (2) is not greater than quorum.n (3)",
                 "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests that need more replicas",
                 "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5, but only 3 members are configured: each key",
-                "{\"quorum\": {\"n\": 1}, \"cluster\": {PEERS}} | quorum.n is 1 although there are other members: each key has one copy",
-                "{\"quorum\": {\"n\": 1}, \"cluster\": {\"join\": \"a:1\"}} | quorum.n is 1 although there are other members",
+                "{\"quorum\": {\"n\": 1}, \"cluster\": {PEERS}} | quorum.n is 1 in a multi-node cluster, so each key has only one copy",
+                "{\"quorum\": {\"n\": 1}, \"cluster\": {\"join\": \"a:1\"}} | quorum.n is 1 in a multi-node cluster",
                 "{\"quorum\": {\"n\": 7}, \"cluster\": {PEERS}} | 3 members are configured: requests that need more replicas",
                 "{\"quorum\": {\"maxTimeoutMs\": 5000}, \"http\": {\"idleTimeoutMs\": 20000}}"
                         + " | http.idleTimeoutMs is 20000, but clients and peers keep idle connections",

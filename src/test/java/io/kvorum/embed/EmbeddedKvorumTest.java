@@ -113,7 +113,7 @@ class EmbeddedKvorumTest {
         assertThat(log.list)
                 .filteredOn(event -> event.getLevel().equals(Level.WARN))
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .anyMatch(line -> line.startsWith("quorum.n is 1 although there are other members"));
+                .anyMatch(line -> line.startsWith("quorum.n is 1 in a multi-node cluster"));
     }
 
     @Test

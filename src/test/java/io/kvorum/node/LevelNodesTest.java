@@ -91,7 +91,7 @@ class LevelNodesTest extends NodesTest {
     private static void assertRefused(Future<?> answer) {
         assertThatThrownBy(() -> Futures.await(answer))
                 .hasStackTraceContaining(
-                        "needs protocol level 2, but the cluster is at level 1. node1 is limited to level 1 by cluster.maxLevel. node2"
+                        "needs protocol level 2, but the cluster is at level 1: node1 is limited to level 1 by cluster.maxLevel; node2"
                                 + " is limited");
     }
 }

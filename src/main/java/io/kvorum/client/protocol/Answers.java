@@ -174,7 +174,7 @@ public final class Answers {
     public static KvClientException failure(JsonObject problem, int status, boolean write, String requestId) {
         String code = textOr(problem, "code", "");
         int found = problem.getValue("status") instanceof Integer said && isFailure(said) ? said : status;
-        String title = textOr(problem, "title", "The response has status " + found + " and no details");
+        String title = textOr(problem, "title", "The server returned an error with no details");
         String detail = textOr(problem, "detail", title);
         Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
         if (write && outcome(problem, code, found) == Outcome.UNKNOWN) {

@@ -32,9 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for client certificate CN={} was deleted. After the next restart, this certificate"
-                        + " could be accepted as a node certificate if it allows serverAuth. To block it, restore the"
-                        + " account, then revoke the account instead of deleting it",
+                "The account for client certificate CN={} was deleted. If the certificate allows serverAuth, it"
+                        + " could be mistaken for a node certificate after the next restart. To prevent this, restore"
+                        + " the account and revoke it instead",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

@@ -47,8 +47,8 @@ public final class Signatures {
         }
         long age = Math.abs(clock.wallMillis() - call.stamp().millis());
         if (age > mostAgeMillis) {
-            throw Need.MEMBER.unauthenticated("The signature's timestamp differs from this node's clock by "
-                    + age / 1_000 + " s; set the clocks of both nodes to the correct time (check NTP)");
+            throw Need.MEMBER.unauthenticated("The clocks differ by " + age / 1_000
+                    + " s; set the clocks of both nodes to the correct time (check NTP)");
         }
         if (!seen.isFirst(call.stamp().sender(), call.stamp().number())) {
             throw Need.MEMBER.unauthenticated("The signature has already been used (replayed request)");

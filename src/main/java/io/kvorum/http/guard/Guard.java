@@ -140,11 +140,11 @@ public final class Guard {
             return objection;
         }
         return control.hasAuthority()
-                ? "The sender presented no node certificate. Give all nodes the same access.clusterSecretFile,"
+                ? "No node certificate was presented. Give all nodes the same access.clusterSecretFile,"
                         + " or use certificates from the cluster's CA. Each certificate must allow serverAuth"
                         + " and clientAuth, and have the node id as its common name"
-                : "The sender presented no node credentials that this node accepts. Configure both nodes with the same"
-                        + " access.clusterSecretFile, or with TLS and the same tls.authoritiesFile";
+                : "Configure both nodes with the same access.clusterSecretFile,"
+                        + " or with TLS and the same tls.authoritiesFile";
     }
 
     private static String howToLogIn(Certified certified, TlsState state, Need need) {

@@ -59,9 +59,9 @@ final class NodeProof {
         if (!certified.isOfNode() || id == null) {
             return because(
                     certified,
-                    "It must be issued by a CA in tls.authoritiesFile and allow serverAuth and clientAuth."
-                            + " It must have exactly one common name, matching the node id or tls.nodeCommonName."
-                            + " Replace it, or give all nodes the same access.clusterSecretFile");
+                    "It must be issued by a CA in tls.authoritiesFile, allow serverAuth and clientAuth,"
+                            + " and have exactly one common name, matching the node id or tls.nodeCommonName."
+                            + " Replace the certificate, or give all nodes the same access.clusterSecretFile");
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
@@ -71,8 +71,8 @@ final class NodeProof {
         if (control.isClientName(certified.commonName())) {
             return isListed(id, connection, known)
                     ? takenAlthoughAccount(id, known)
-                    : Optional.of(certified.subject() + " names a current or former client account."
-                            + " If this is a new node, give it a different id and a matching certificate");
+                    : Optional.of("The certificate " + certified.subject() + " belongs to a current or former"
+                            + " client account. To join, use a different node id and a matching certificate");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
             return because(certified, "It needs a host name or IP address as a subject alternative name");

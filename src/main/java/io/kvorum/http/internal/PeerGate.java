@@ -255,8 +255,8 @@ public final class PeerGate {
                             "The header " + InternalHeaders.CLUSTER + " is missing; it must name the sender's cluster")
                     : new KvorumException(
                             FailureCode.FOREIGN_CLUSTER,
-                            "The cluster name on " + node + " is \"" + cluster
-                                    + "\", but the connecting node is configured for \"" + named + "\"",
+                            "Cluster name mismatch: " + node + " belongs to \"" + cluster
+                                    + "\", but the request was for \"" + named + "\"",
                             Map.of("cluster", cluster));
         }
         String theirs = exchange.header(PLACEMENT);

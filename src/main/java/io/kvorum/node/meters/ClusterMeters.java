@@ -77,7 +77,7 @@ public final class ClusterMeters {
                 .description("1 while a Paxos voter change is pending or this node is catching up before it can vote")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
-                .description("Paxos requests rejected because this node had no voter list or could not vote")
+                .description("Paxos requests rejected because this node was not ready to vote")
                 .register(registry);
     }
 

@@ -46,7 +46,7 @@ public final class StateDirectory {
             if (file.onDamage() == StateFile.OnDamage.WARN) {
                 LOG.warn("{}. {}", damage, file.withoutIt(), e);
             } else {
-                refuseOrSetAside(file, "The member list in " + damage + " (" + e.getMessage() + ")", e);
+                refuseOrSetAside(file, damage + ". " + e.getMessage(), e);
             }
             return Optional.empty();
         }
@@ -56,7 +56,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Rename the file, or restart with --salvage. " + file.withoutIt(),
+                    damage + ". Move the file aside or restart with --salvage. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();

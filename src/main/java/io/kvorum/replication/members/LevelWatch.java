@@ -152,8 +152,9 @@ public final class LevelWatch implements TopologyListener {
                         + levels.own().uses()
                         + (reasons.isEmpty()
                                 ? ". The level is about to be raised, so retry shortly"
-                                : ". " + String.join(". ", reasons)
-                                        + ". Start or upgrade these members, or remove their cluster.maxLevel setting"),
+                                : ": " + String.join("; ", reasons)
+                                        + ". Make sure that all members are running, upgraded and not pinned by"
+                                        + " cluster.maxLevel"),
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 

@@ -32,7 +32,7 @@ class AnswersTest {
         assertThat(read).isInstanceOf(UnavailableException.class);
         assertThat(read.status()).isEqualTo(503);
         assertThat(read.requestId()).contains("id");
-        assertThat(read.detail()).isEqualTo("The response has status 503 and no details");
+        assertThat(read.detail()).isEqualTo("The server returned an error with no details");
         assertThat(Answers.failure(new JsonObject(problem), 503, true, "id"))
                 .isInstanceOf(UnknownOutcomeException.class);
     }
