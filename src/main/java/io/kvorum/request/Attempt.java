@@ -41,9 +41,8 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("\"done\" (" + done.millis() + ") marks all writes up to that time as finished,"
-                    + " so it must be earlier than the timestamp in this write's \"id\" ("
-                    + id.birth().millis() + ")");
+            throw invalid("\"done\" (" + done.millis() + ") must be earlier than the timestamp in \"id\" ("
+                    + id.birth().millis() + "), because it declares all writes up to that time finished");
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
             throw invalid("\"window\" must start at or after the timestamp in \"id\" ("

@@ -97,7 +97,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE),
             Set.of(HEADER, BODY, FORWARD),
             Level.RELEASED,
-            "the versions that the write replaces");
+            "identifies the versions to replace");
 
     public static final RequestField<ETags> IF_MATCH = new RequestField<>(
             "ifMatch",
@@ -106,7 +106,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag matches");
+            "requires the current ETag to match");
 
     public static final RequestField<ETags> IF_NONE_MATCH = new RequestField<>(
             "ifNoneMatch",
@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "writes only if the current ETag is not listed. With `wait`, reads block until it changes");
+            "a write fails if the current ETag is listed. With `wait`, a read waits for a different ETag");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -189,7 +189,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "lets the server forget this key's write IDs up to this time; never retry them");
+            "marks this key's writes up to this time as finished. Never retry those writes");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -344,7 +344,7 @@ public final class RequestFields {
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "the event to resume after; `Last-Event-ID` overrides it");
+            "resumes after this event, unless `Last-Event-ID` is set");
 
     /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);

@@ -94,7 +94,7 @@ public record NamedFile(String name, Path path, boolean isSecret) {
             return Optional.of("Other users can read the secret in " + name + ". Fix it with: chmod 600 " + quoted);
         }
         return allowed.contains(PosixFilePermission.OTHERS_WRITE)
-                ? Optional.of("Other users can modify " + name + ". Fix it with: chmod o-w " + quoted)
+                ? Optional.of(name + " can be modified by other users. Fix it with: chmod o-w " + quoted)
                 : Optional.empty();
     }
 }

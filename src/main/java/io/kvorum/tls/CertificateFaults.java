@@ -3,16 +3,18 @@ package io.kvorum.tls;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
 final class CertificateFaults {
-    private static final String OR_SECRET = ". Reissue the certificate, or set access.clusterSecretFile on all nodes";
-
     /** By their kind, which is the same for two certificates that fail in the same way. */
     private final Map<String, String> faults = new LinkedHashMap<>();
+
+    /** The faults that do not matter when the nodes share a secret. */
+    private final List<String> avoidable = new ArrayList<>();
 
     CertificateFaults(KvorumConfig config, Identity identity, Authorities authorities) {
         X509Certificate own = identity.certificate();
@@ -57,14 +59,26 @@ final class CertificateFaults {
         String shared = config.tls().nodeCommonName();
         String name = Certificates.commonName(identity.certificate());
         if (name == null || !(name.equals(node) || name.equals(shared))) {
-            String orShared = shared == null ? "" : " or " + shared + " (tls.nodeCommonName)";
-            faults.put("name", "its common name is not " + node + " (node.id)" + orShared + OR_SECRET);
+            String mismatch = shared == null
+                    ? "is not " + node + " (node.id)"
+                    : "matches neither node.id (" + node + ") nor tls.nodeCommonName (" + shared + ")";
+            faults.put("name", "its common name " + mismatch);
+            avoidable.add(faults.get("name"));
         }
         if (!Certificates.hasUsageOfNode(identity.certificate())) {
-            faults.put("usage", "its extended key usage does not include both serverAuth and clientAuth" + OR_SECRET);
+            faults.put("usage", "its extended key usage does not include both serverAuth and clientAuth");
+            avoidable.add(faults.get("usage"));
         } else if (!authorities.isOfCluster(identity.chain())) {
             faults.put("chain", "its CA is in tls.clientAuthoritiesFile instead of tls.authoritiesFile");
         }
+    }
+
+    /** Lists some of the faults, followed once by the remedy. */
+    String describe(List<String> some) {
+        String remedy = avoidable.containsAll(some)
+                ? ". Reissue the certificate, or authenticate all nodes with access.clusterSecretFile instead"
+                : ". Reissue the certificate";
+        return String.join(", and ", some) + (some.stream().anyMatch(avoidable::contains) ? remedy : "");
     }
 
     List<String> all() {

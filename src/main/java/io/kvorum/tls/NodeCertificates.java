@@ -119,7 +119,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
                 .forEach(fault -> LOG.warn(
                         "Clients and peers may reject the certificate {} in tls.certificateFile: {}",
                         inForce.describeOwn(),
-                        fault));
+                        faults.describe(List.of(fault))));
         warnedAt = Instant.MIN;
         checkDates();
     }
@@ -137,8 +137,8 @@ public final class NodeCertificates implements Supplier<Credentials> {
         if (worse.isEmpty() || CertificateWarnings.whyNotValid(old, now()).isPresent()) {
             return;
         }
-        String rejection = Certificates.describe(next.certificate()) + " would be rejected because "
-                + String.join(". Also, ", worse);
+        String rejection =
+                Certificates.describe(next.certificate()) + " would be rejected because " + faults.describe(worse);
         throw isRenewal
                 ? certificateFile.unusable("the new certificate " + rejection)
                 : new IllegalArgumentException("With the new CAs, this node's certificate " + rejection);

@@ -67,8 +67,7 @@ public final class Attributes {
     private static void requireName(String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         if (RecordFields.isTaken(bytes, 0, bytes.length)) {
-            throw new IllegalArgumentException(
-                    "an attribute cannot be named \"" + name + "\", because a record has a field of that name");
+            throw new IllegalArgumentException("the attribute name \"" + name + "\" is reserved");
         }
         if (!isName(bytes, 0, bytes.length)) {
             throw new IllegalArgumentException("an attribute name must be 1 to " + LONGEST_NAME

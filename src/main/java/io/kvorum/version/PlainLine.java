@@ -95,7 +95,7 @@ public final class PlainLine {
         private static final long serialVersionUID = 1;
 
         private NotPlain() {
-            super("not a plain line", null, false, false);
+            super("the record is not in the canonical format", null, false, false);
         }
     }
 

@@ -76,7 +76,7 @@ public final class RecordCodec {
             return record;
         }
         if (!Arrays.equals(encode(record.key(), record.versioned()), line)) {
-            throw MalformedRecordException.content("Invalid record: the JSON is not in canonical form");
+            throw MalformedRecordException.content("Invalid record (the JSON is not in canonical form)");
         }
         return record;
     }
@@ -99,7 +99,7 @@ public final class RecordCodec {
             StrictJson.endAfterName(json);
             return new Record(key, Versioned.of(context, siblings, attributes), line);
         } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Invalid record: " + StrictJson.reason(e));
+            throw MalformedRecordException.content("Invalid record (" + StrictJson.reason(e) + ")");
         }
     }
 

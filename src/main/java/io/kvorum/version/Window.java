@@ -39,8 +39,9 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "This attempt was not applied because its \"window\" ended " + (time.millis() - to.millis())
-                            + " ms ago. Retry with a new \"window\" that starts after that one ends");
+                    "This attempt was not applied because its validity period (\"window\") ended "
+                            + (time.millis() - to.millis())
+                            + " ms ago. Retry with a later \"window\" that does not overlap the previous one");
         }
     }
 

@@ -218,7 +218,7 @@ class NodeCertificatesTest {
         assertThat(warnings()).isEmpty();
 
         read(authority.node("other"), "tls.nodeCommonName=all");
-        assertThat(warnings()).singleElement().asString().contains("node1 (node.id) or all (tls.nodeCommonName)");
+        assertThat(warnings()).singleElement().asString().contains("node.id (node1) nor tls.nodeCommonName (all)");
     }
 
     @Test

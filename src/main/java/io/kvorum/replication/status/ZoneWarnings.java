@@ -54,10 +54,10 @@ public final class ZoneWarnings {
         List<String> nameless =
                 ring.nodes().stream().filter(id -> !named.containsKey(id)).toList();
         if (nameless.isEmpty()) {
-            return "Nodes have zones configured, but replica placement ignores them. Run " + COMMAND + ".";
+            return "Nodes have zones configured, but zone-aware replica placement is off. Run " + COMMAND + ".";
         }
-        return "Replica placement ignores zones, and some nodes have no zone: " + String.join(", ", nameless)
-                + ". Set node.zone on those nodes, then run " + COMMAND + ".";
+        return "Zone-aware replica placement is off, and these nodes have no zone: " + String.join(", ", nameless)
+                + ". Set node.zone on them, then run " + COMMAND + ".";
     }
 
     /** A single copy cannot be spread. */

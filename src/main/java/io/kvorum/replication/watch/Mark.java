@@ -235,7 +235,6 @@ final class Mark {
         result.tryFail(new KvorumException(
                 FailureCode.OVERLOADED,
                 "Timed out after " + LIMIT_MILLIS / 1_000
-                        + " seconds fetching the latest state of the watched keys from their replicas."
-                        + " Try again later, or watch fewer keys"));
+                        + " seconds while fetching the watched keys. If this persists, watch fewer keys"));
     }
 }

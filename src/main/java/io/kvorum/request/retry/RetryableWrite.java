@@ -126,7 +126,9 @@ public final class RetryableWrite {
 
     /** An attempt before the latest has got a 503 or 507 after all, so it no longer keeps the call in doubt. */
     public void earlierAttemptRefused() {
-        Invariant.check(doubtful > 0, "at least 1 unresolved attempt to write key \"" + key + "\"", doubtful);
+        if (doubtful <= 0) {
+            throw new IllegalStateException("No pending write was found for key \"" + key + "\". Report this bug");
+        }
         doubtful--;
     }
 

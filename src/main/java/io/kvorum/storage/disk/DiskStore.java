@@ -1,7 +1,6 @@
 package io.kvorum.storage.disk;
 
 import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.Invariant;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Background;
 import io.kvorum.port.DamagedTableException;
@@ -395,10 +394,10 @@ public final class DiskStore implements Store {
 
     /** Rewrites the index rows of the next records. The cursor is in the same batch, so a restart resumes there. */
     public void upgradeSlice() throws IOException {
-        Invariant.check(
-                isUpgrading(),
-                "an unfinished index upgrade in " + Tables.name(number),
-                upgradeCursor == null ? "an index in the old format" : "a fully upgraded index");
+        if (!isUpgrading()) {
+            String index = upgradeCursor == null ? "an old-format index, but" : "a fully upgraded index, so";
+            throw new IllegalStateException(Tables.name(number) + " has " + index + " no index upgrade is in progress");
+        }
         List<Table.Row> batch = new ArrayList<>();
         byte[] next = new Slice(table).selected(Selection.ALL, upgradeCursor, (key, line) -> {
             Record record = Rows.decode(key, line);

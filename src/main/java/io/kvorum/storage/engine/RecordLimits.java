@@ -94,7 +94,7 @@ final class RecordLimits {
     static KvorumException reserved() {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "A replica rejected this unconditional write because the key is in use for conditional writes");
+                "A replica rejected this write because the key currently accepts only conditional writes");
     }
 
     static KvorumException belowFloor(long floorMillis) {

@@ -306,9 +306,10 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". " + tombstones()
+                    e.getMessage() + ". To purge " + tombstones()
                             + (tombstones() == 1 ? " deleted key" : " deleted keys")
-                            + " cannot be purged until you start or remove "
+                            + ", start or remove the "
+                            + (downMembers.size() == 1 ? "node that is down: " : "nodes that are down: ")
                             + String.join(", ", downMembers),
                     e.facts());
         }

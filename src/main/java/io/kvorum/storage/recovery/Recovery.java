@@ -422,8 +422,9 @@ public final class Recovery {
         Damage damage = new Damage(
                 before,
                 lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
-                lastScanned != null && read.firstCommit() > lastCommit
-                        ? missingCommits(read.firstCommit() - 1) + " from the end of the file"
+                read.firstCommit() > lastCommit
+                        ? missingCommits(read.firstCommit() - 1)
+                                + (lastScanned != null ? " from the end of the file" : "")
                         : "the file ends with commit " + lastCommit + ", but the log resumes at " + read.firstCommit(),
                 "the log continues in " + read.name() + " with commit " + read.firstCommit());
         skips.goPast(damage);

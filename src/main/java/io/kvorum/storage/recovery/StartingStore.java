@@ -228,7 +228,7 @@ final class StartingStore {
                     "The records do not fit in memory: the limit of "
                             + store.recordMemory().memoryLimit() + " bytes was reached after loading "
                             + store.size() + " records. Start the node with storage.engine=disk, or give it more"
-                            + " memory. No data is lost");
+                            + " memory. No data was lost");
         }
     }
 
@@ -268,9 +268,9 @@ final class StartingStore {
         } else if (usable < store.bytes()) {
             throw new StorageException(
                     StorageException.Kind.IO,
-                    "Not enough disk space to convert the records for storage.engine=memory: they need "
-                            + store.bytes() + " bytes, and " + usable
-                            + " are free. Free some space, or start the node with storage.engine=disk. No data is lost");
+                    "Not enough disk space to convert the data files to the format of storage.engine=memory ("
+                            + store.bytes() + " bytes needed, " + usable + " available)."
+                            + " Free some space, or start the node with storage.engine=disk. No data was lost");
         }
     }
 
@@ -295,9 +295,9 @@ final class StartingStore {
     private StorageException noRoom(String figures) {
         return new StorageException(
                 StorageException.Kind.IO,
-                "Not enough disk space to copy the records into a new RocksDB database: " + figures
-                        + ". Free some space"
-                        + (named == 0 ? ", or start the node with storage.engine=memory" : "") + ". No data is lost");
+                "Not enough disk space to copy the records into a new RocksDB database (" + figures
+                        + "). Free some space"
+                        + (named == 0 ? ", or start the node with storage.engine=memory" : "") + ". No data was lost");
     }
 
     long copiedBytes() {
@@ -331,7 +331,7 @@ final class StartingStore {
         }
         usableBefore = SegmentWriter.usableBytes(ports.disk());
         if (usableBefore < snapshotBytes) {
-            throw noRoom("they need about " + snapshotBytes + " bytes, and " + usableBefore + " are free");
+            throw noRoom("about " + snapshotBytes + " bytes needed, " + usableBefore + " available");
         }
         long number = 1 + found.stream().reduce(named, Math::max);
         store = DiskStore.create(number, tables.create(number), actor, ports.readers());

@@ -195,7 +195,7 @@ public final class SegmentScanner implements AutoCloseable {
         } else if (commit.number() < damagedCommit) {
             corrupt("the commit" + at + " is out of order, which a crash cannot cause");
         } else if (commit.number() > damagedCommit && commit.synced() >= damagedCommit) {
-            corrupt("commit " + commit.number() + at + " shows that batch " + damagedCommit + " had been fsynced");
+            corrupt("a later commit shows that commit " + damagedCommit + " had been synced to disk");
         } else if (commit.number() == damagedCommit && commit.strict()) {
             damagedCommitSeen = true;
         }

@@ -30,7 +30,7 @@ class ZoneWarningsTest {
         assertThat(ZoneWarnings.of(Layouts.of(3, "a1 b1 c1", false).ring(), Map.of("a1", "a", "b1", "b")))
                 .singleElement()
                 .asString()
-                .contains("no zone: c1. Set node.zone on those nodes, then");
+                .contains("no zone: c1. Set node.zone on them, then");
     }
 
     @Test

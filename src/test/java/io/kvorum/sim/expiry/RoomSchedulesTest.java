@@ -136,7 +136,7 @@ class RoomSchedulesTest {
         script.pass(40);
 
         assertThat(script.tryWrite(script.a, "login", "v", RequestOptions.NONE))
-                .hasMessageContaining("cannot be purged until you start or remove node3");
+                .hasMessageContaining("start or remove the node that is down: node3");
     }
 
     @Test

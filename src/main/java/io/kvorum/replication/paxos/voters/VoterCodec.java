@@ -166,7 +166,7 @@ public final class VoterCodec {
         }
         if (!lacking.getOrDefault(settled, KeyRanges.NONE).isEmpty()) {
             throw MalformedRecordException.content(
-                    "a voter change is marked complete but still has key ranges to copy");
+                    "a membership change is marked complete but has unfinished key transfers");
         }
         return new VotingRights(
                 Voter.parse(json.text("voter")),

@@ -49,11 +49,11 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client uses the default {} instead of the embedded node \"{}\"."
-                            + " To use that node, move its bean to a @TestConfiguration, "
-                            + "or declare a KvorumConnectionDetails bean with the node's URL",
+                    "The client connects to the default {}, not to an embedded node ({})."
+                            + " To use an embedded node, move its bean to a @TestConfiguration, "
+                            + "or declare a KvorumConnectionDetails bean with its URL",
                     ENDPOINTS,
-                    String.join("\" or \"", nodes));
+                    String.join(", ", nodes));
         }
         return chosen.stream()
                 .map(node -> beans.getBean(node, KvorumNode.class).url())

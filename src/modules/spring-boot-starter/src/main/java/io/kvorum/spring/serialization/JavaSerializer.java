@@ -50,13 +50,15 @@ public final class JavaSerializer {
             out.writeObject(value);
             List<String> refusals = new ArrayList<>(allowed.refusals(out.classes));
             if (!out.notSerializable.isEmpty()) {
-                refusals.add(String.join(", ", out.notSerializable)
-                        + (out.notSerializable.size() == 1 ? " does" : " do")
-                        + " not implement java.io.Serializable. Each stored class must be Serializable and allowed by "
-                        + property);
+                int count = out.notSerializable.size();
+                String names = String.join(", ", out.notSerializable);
+                String fault = count == 1
+                        ? "the class " + names + " does not implement java.io.Serializable. It"
+                        : count + " classes do not implement java.io.Serializable (" + names + "). They";
+                refusals.add(fault + " must be Serializable and allowed by " + property);
             }
             if (!refusals.isEmpty()) {
-                throw new InvalidClassException(String.join("; ", refusals));
+                throw new InvalidClassException(String.join(". Also, ", refusals));
             }
         } catch (StackOverflowError e) {
             throw new InvalidClassException(TOO_DEEP);
