@@ -276,8 +276,7 @@ class ClusterCommandsTest extends CliTest {
         status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").out())
-                .contains(
-                        "Account settings differ between nodes (node1: checksum 0a1b; node-two: checksum none).");
+                .contains("Account settings differ between nodes (node1: checksum 0a1b; node-two: checksum none).");
     }
 
     @Test
