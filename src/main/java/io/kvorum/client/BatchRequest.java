@@ -148,12 +148,12 @@ public final class BatchRequest {
 
     /** What it means for this request that all of a batch failed so: a read leaves nothing unknown. */
     KvClientException failure(KvClientException ofAll) {
-        return isWrite() || !(ofAll instanceof UnknownOutcomeException)
+        return isWrite() || !(ofAll instanceof UnknownOutcomeException unknown)
                 ? ofAll
                 : new UnavailableException(new Failure(
                         FailureCode.UNAVAILABLE.code(),
                         ofAll.status(),
-                        Failure.forRead(ofAll.detail()),
+                        unknown.why(),
                         ofAll.requestId().orElse(null),
                         ofAll));
     }

@@ -10,8 +10,16 @@ import io.kvorum.client.protocol.Failure;
 public final class UnknownOutcomeException extends KvClientException {
     private static final long serialVersionUID = 1L;
 
+    private final String why;
+
     UnknownOutcomeException(Failure failure) {
         super(failure);
+        this.why = failure.why();
+    }
+
+    /** What went wrong, as it is told to a read that was sent along with the write. */
+    String why() {
+        return why;
     }
 
     @Override

@@ -107,7 +107,7 @@ final class BackupDirectory {
             return "the directory contains backups of different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "the newest backup has far fewer keys than an earlier one and may be incomplete";
+            return "a later backup has far fewer keys than an earlier one, so data may have been lost";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the backups come from different clusters, or the cluster was recreated"

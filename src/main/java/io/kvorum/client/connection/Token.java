@@ -12,13 +12,9 @@ public record Token(String secret) implements Supplier<String> {
     /** @throws IllegalArgumentException when it is none; white space around it is dropped */
     public Token {
         secret = secret == null ? "" : secret.strip();
-        if (secret.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "The token is empty; expected a token from \"kvorum token create\", or a JWT");
-        }
-        if (secret.length() > LONGEST || !secret.chars().allMatch(c -> c > ' ' && c <= '~')) {
-            throw new IllegalArgumentException("The token must consist of at most " + LONGEST
-                    + " printable ASCII characters, with no spaces and no \"Bearer\" prefix");
+        String flaw = flaw(secret);
+        if (flaw != null) {
+            throw new IllegalArgumentException("The token " + flaw);
         }
     }
 
@@ -29,12 +25,24 @@ public record Token(String secret) implements Supplier<String> {
      */
     static Token read(Path path) {
         NamedFile file = NamedFile.secret("The client's token file", path.toString());
-        String text = file.read();
-        try {
-            return new Token(text);
-        } catch (IllegalArgumentException e) {
-            throw file.unusable(e.getMessage().replaceFirst("^The ", "the "));
+        String secret = file.read().strip();
+        String flaw = flaw(secret);
+        if (flaw != null) {
+            throw file.unusable("the token " + flaw);
         }
+        return new Token(secret);
+    }
+
+    /** The end of a sentence about the token; null when it is fit. */
+    private static String flaw(String secret) {
+        if (secret.isEmpty()) {
+            return "is empty; expected a token from \"kvorum token create\", or a JWT";
+        }
+        if (secret.length() > LONGEST || !secret.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            return "must consist of at most " + LONGEST
+                    + " printable ASCII characters, with no spaces and no \"Bearer\" prefix";
+        }
+        return null;
     }
 
     @Override

@@ -11,9 +11,12 @@ import io.kvorum.failure.FailureCode;
  * @param detail one or two sentences
  * @param requestId null when none is known
  * @param cause null when the failure is an answer
+ * @param why the detail without what {@link #ofSentWrite} says about the write
  */
-public record Failure(String code, int status, String detail, String requestId, Throwable cause) {
-    private static final String SENT_WRITE = "The write was sent and may or may not have been applied. ";
+public record Failure(String code, int status, String detail, String requestId, Throwable cause, String why) {
+    public Failure(String code, int status, String detail, String requestId, Throwable cause) {
+        this(code, status, detail, requestId, cause, detail);
+    }
 
     /** A failure the client found itself. */
     public static Failure of(FailureCode code, String detail) {
@@ -21,19 +24,15 @@ public record Failure(String code, int status, String detail, String requestId, 
     }
 
     public static Failure ofSentWrite(String why) {
-        return of(FailureCode.OUTCOME_UNKNOWN, SENT_WRITE + why);
-    }
-
-    /** The detail without what {@link #ofSentWrite} says about a write, for a read that was sent along with it. */
-    public static String forRead(String detail) {
-        return detail.replace(SENT_WRITE, "");
+        String detail = "The write was sent and may or may not have been applied. " + why;
+        return new Failure(FailureCode.OUTCOME_UNKNOWN.code(), 0, detail, null, null, why);
     }
 
     public Failure from(String request) {
-        return new Failure(code, status, detail, request, cause);
+        return new Failure(code, status, detail, request, cause, why);
     }
 
     public Failure because(Throwable reason) {
-        return new Failure(code, status, detail, requestId, reason);
+        return new Failure(code, status, detail, requestId, reason, why);
     }
 }
