@@ -35,12 +35,12 @@ public record ConfigError(String path, String source, String found, String expec
     /** One line, the source first, as compilers do and editors understand. */
     @Override
     public String toString() {
-        if (found.equals(TOO_MANY)) {
-            return problem(found);
+        if (found.equals(TOO_MANY) || source.equals(DEFAULT_SOURCE)) {
+            return problem();
         }
         // The problem names the setting already.
         String where = source.equals("flag --set " + path) ? "flag --set" : label(source);
-        return source.equals(DEFAULT_SOURCE) ? problem(found + " (the default)") : where + ": " + problem(found);
+        return where + ": " + problem();
     }
 
     /** A source as a message names it. */
@@ -48,7 +48,9 @@ public record ConfigError(String path, String source, String found, String expec
         return source.equals(CODE_SOURCE) ? "application code" : source;
     }
 
-    private String problem(String got) {
+    /** What is wrong with which setting, without the source. */
+    public String problem() {
+        String got = source.equals(DEFAULT_SOURCE) ? found + " (the default)" : found;
         if (expected.equals(JSON_SYNTAX)) {
             // The parser's reason says what is wrong, and that need not be the syntax.
             return got;

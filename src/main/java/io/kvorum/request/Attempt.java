@@ -60,7 +60,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
-            throw invalid("\"" + name + "\" must be " + expected.replace("`", "") + ", got "
+            throw invalid("\"" + name + "\" must be " + expected + ", got "
                     + (text.length() > MOST_SHOWN ? text.length() + " characters" : "\"" + text + "\""));
         }
     }

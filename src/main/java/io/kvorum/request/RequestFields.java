@@ -177,6 +177,7 @@ public final class RequestFields {
             "id",
             ofAttempt(
                     "`<Unix time in ms>-<up to 64 random characters>`, like `1763846033123-x7k2m9q4w1zp`",
+                    "a Unix time in milliseconds, a dash and up to 64 random characters, like 1763846033123-x7k2m9q4w1zp",
                     WriteId::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
@@ -185,7 +186,10 @@ public final class RequestFields {
 
     public static final RequestField<HybridTimestamp> DONE = new RequestField<>(
             "done",
-            ofAttempt("a Unix time in milliseconds, like `1763846033122`", HybridTimestamp::parseOrMillis),
+            ofAttempt(
+                    "a Unix time in milliseconds, like `1763846033122`",
+                    "a Unix time in milliseconds, like 1763846033122",
+                    HybridTimestamp::parseOrMillis),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
@@ -201,7 +205,10 @@ public final class RequestFields {
 
     public static final RequestField<Window> WINDOW = new RequestField<>(
             "window",
-            ofAttempt("two Unix times in milliseconds, like `1763846033123-1763846033223`", Window::parse),
+            ofAttempt(
+                    "two Unix times in milliseconds, like `1763846033123-1763846033223`",
+                    "two Unix times in milliseconds, like 1763846033123-1763846033223",
+                    Window::parse),
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
@@ -390,11 +397,12 @@ public final class RequestFields {
 
     private RequestFields() {}
 
-    private static <T> RequestType<T> ofAttempt(String range, Function<String, T> parser) {
+    /** The range is Markdown for the reference; {@code expected} is plain text for an error. */
+    private static <T> RequestType<T> ofAttempt(String range, String expected, Function<String, T> parser) {
         return new RequestType<>(
                 Kind.TEXT,
                 range,
-                (key, name, said) -> Attempt.parse(key, name, range, (String) said, parser),
+                (key, name, said) -> Attempt.parse(key, name, expected, (String) said, parser),
                 (key, value) -> value.toString());
     }
 

@@ -35,8 +35,8 @@ final class CertificateFaults {
             String trusted = "any CA in " + (hasAuthority ? "tls.authoritiesFile" : "the JDK's trust store");
             authorities
                     .forNodes()
-                    .refusalOfServer(identity.chain())
-                    .ifPresent(why -> faults.put("chain", why.replace(Trust.TRUSTED_CA, trusted)));
+                    .refusalOfServer(identity.chain(), trusted)
+                    .ifPresent(why -> faults.put("chain", why));
         }
     }
 

@@ -17,9 +17,9 @@ final class RefusedCertificateException extends CertificateException {
         this.why = why;
     }
 
-    /** As a clause around a verdict such as "is not trusted". A reason from the TLS engine is a sentence of its own. */
+    /** As a clause around a verdict such as "is not trusted". */
     String clause(String verdict) {
-        return "the certificate " + subject + " " + verdict + (why.startsWith("it") ? " because " : ". ") + why;
+        return "the certificate " + subject + " " + verdict + " because " + why;
     }
 
     String why() {

@@ -23,8 +23,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * vouches for nobody, whereas the JDK ignores an authority's dates. A host name may have an underscore, as names of containers do.
  */
 public final class Trust extends X509ExtendedTrustManager {
-    /** Ends the refusal of an unknown issuer. A caller that knows where the CAs come from may name them instead. */
-    static final String TRUSTED_CA = "a trusted CA";
+    private static final String TRUSTED_CA = "a trusted CA";
 
     /** The key exchange that TLS 1.3 names. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
@@ -90,15 +89,21 @@ public final class Trust extends X509ExtendedTrustManager {
         X509Certificate[] links = chain.toArray(X509Certificate[]::new);
         return refusal(
                         links,
+                        TRUSTED_CA,
                         () -> jdk.checkClientTrusted(
                                 links, links[0].getPublicKey().getAlgorithm()))
                 .map(RefusedCertificateException::why);
     }
 
-    /** Why a server with this chain is refused, under whichever name; empty when it is not. */
-    Optional<String> refusalOfServer(List<X509Certificate> chain) {
+    /**
+     * Why a server with this chain is refused, under whichever name; empty when it is not.
+     *
+     * @param trusted what the refusal of an unknown issuer calls these authorities
+     */
+    Optional<String> refusalOfServer(List<X509Certificate> chain, String trusted) {
         X509Certificate[] links = chain.toArray(X509Certificate[]::new);
-        return refusal(links, () -> jdk.checkServerTrusted(links, ANY_EXCHANGE)).map(RefusedCertificateException::why);
+        return refusal(links, trusted, () -> jdk.checkServerTrusted(links, ANY_EXCHANGE))
+                .map(RefusedCertificateException::why);
     }
 
     /** With the expired ones: a caller shows only a certificate that is asked for, and should hear why it is refused. */
@@ -149,25 +154,27 @@ public final class Trust extends X509ExtendedTrustManager {
     }
 
     private void require(X509Certificate[] chain, Check check) throws CertificateException {
-        Optional<RefusedCertificateException> refusal = refusal(chain, check);
+        Optional<RefusedCertificateException> refusal = refusal(chain, TRUSTED_CA, check);
         if (refusal.isPresent()) {
             throw refusal.get();
         }
     }
 
-    private Optional<RefusedCertificateException> refusal(X509Certificate[] chain, Check check) {
+    private Optional<RefusedCertificateException> refusal(X509Certificate[] chain, String trusted, Check check) {
         if (jdk == null) {
-            return Optional.of(explained(chain, new CertPathBuilderException("All CA certificates have expired")));
+            return Optional.of(
+                    explained(chain, trusted, new CertPathBuilderException("All CA certificates have expired")));
         }
         try {
             check.run();
             return Optional.empty();
         } catch (CertificateException failure) {
-            return Optional.of(explained(chain, failure));
+            return Optional.of(explained(chain, trusted, failure));
         }
     }
 
-    private RefusedCertificateException explained(X509Certificate[] chain, GeneralSecurityException failure) {
+    private RefusedCertificateException explained(
+            X509Certificate[] chain, String trusted, GeneralSecurityException failure) {
         boolean hasNoPath = HandshakeFailures.has(failure, CertPathBuilderException.class);
         if (!hasNoPath && !HandshakeFailures.has(failure, CertPathValidatorException.class)) {
             return new RefusedCertificateException(chain[0], HandshakeFailures.reason(failure), failure);
@@ -190,7 +197,7 @@ public final class Trust extends X509ExtendedTrustManager {
         }
         return new RefusedCertificateException(
                 chain[0],
-                "its issuer " + Certificates.issuer(chain[0]) + " does not chain to " + TRUSTED_CA
+                "its issuer " + Certificates.issuer(chain[0]) + " does not chain to " + trusted
                         + (hasNoPath ? "" : " (" + HandshakeFailures.reason(failure) + ")"),
                 failure);
     }

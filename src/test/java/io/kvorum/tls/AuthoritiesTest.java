@@ -59,7 +59,7 @@ class AuthoritiesTest {
         assertThat(authorities.forCallers().orElseThrow().getAcceptedIssuers()).containsExactly(ended.getCertificate());
         assertThat(authorities
                         .forNodes()
-                        .refusalOfServer(List.of(caller.getCertificate()))
+                        .refusalOfServer(List.of(caller.getCertificate()), "a trusted CA")
                         .orElseThrow())
                 .contains("its CA CN=ended", "expired at");
     }

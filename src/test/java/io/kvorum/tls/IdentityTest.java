@@ -113,7 +113,7 @@ class IdentityTest {
                 own.getPrivateKeyPEM());
 
         for (X509Bundle root : List.of(one, other)) {
-            assertThat(Trust.of(List.of(root.getCertificate())).refusalOfServer(identity.chain()))
+            assertThat(Trust.of(List.of(root.getCertificate())).refusalOfServer(identity.chain(), "the root"))
                     .isEmpty();
         }
     }

@@ -94,8 +94,8 @@ public final class DiskStore implements Store {
         Summary summary = Summary.read(table, actor);
         if (summary.checkpoint() < firstSegment) {
             throw new DamagedTableException(
-                    "it needs write-ahead log segment " + summary.checkpoint() + ", but the log begins at segment "
-                            + firstSegment,
+                    "it is older than the other data files. It needs write-ahead log segment " + summary.checkpoint()
+                            + ", but the log begins at segment " + firstSegment,
                     null);
         }
         DiskStore store = new DiskStore(number, table, summary, readers);

@@ -123,7 +123,7 @@ class DiskEngineTest {
     void a_conversion_that_does_not_fit_is_refused_with_the_figures() {
         filled(StorageRig.settings());
         disk.limitTo(disk.used() + 100);
-        assertThat(start(disk, ON_DISK).refused()).hasMessageContainingAll("100 are free", "storage.engine=memory");
+        assertThat(start(disk, ON_DISK).refused()).hasMessageContainingAll(", 100 available", "storage.engine=memory");
 
         disk.limitTo(Long.MAX_VALUE);
         start(disk, ON_DISK).opened();
@@ -281,13 +281,13 @@ class DiskEngineTest {
         rig.put("only in the log", "v".repeat(5_000));
         disk.limitTo(disk.used() + 1_000);
 
-        assertThat(start(disk, ON_DISK).refused()).hasMessageContainingAll("1000 free bytes", "1 records");
+        assertThat(start(disk, ON_DISK).refused()).hasMessageContainingAll("1000 bytes free", "1 records");
         assertThat(disk.list()).doesNotContain(TABLE);
 
         disk.limitTo(Long.MAX_VALUE);
         start(disk, ON_DISK).opened();
         disk.limitTo(disk.used() + 1_000);
-        assertThat(rig.restart(disk).refused()).hasMessageContainingAll("1000 are free", "storage.engine=disk");
+        assertThat(rig.restart(disk).refused()).hasMessageContainingAll("1000 available", "storage.engine=disk");
         journal.checkAgainst(start(disk, ON_DISK).opened().engine);
     }
 

@@ -231,7 +231,7 @@ public final class KvorumNode implements AutoCloseable {
             } catch (ConfigException e) {
                 // Without it as the cause: its message names flags of the command line.
                 throw new IllegalArgumentException(
-                        e.errors().stream().map(Builder::describe).collect(Collectors.joining("\n")));
+                        e.errors().stream().map(ConfigError::problem).collect(Collectors.joining("\n")));
             }
             if (!config.http().listens()) {
                 throw new IllegalArgumentException(
@@ -239,12 +239,6 @@ public final class KvorumNode implements AutoCloseable {
                                 + " no other way to reach this node");
             }
             return config;
-        }
-
-        private static String describe(ConfigError error) {
-            String line = error.toString();
-            String source = (error.source().equals("code") ? "application code" : error.source()) + ": ";
-            return line.startsWith(source) ? line.substring(source.length()) : line;
         }
     }
 }
