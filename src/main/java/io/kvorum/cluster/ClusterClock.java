@@ -129,7 +129,7 @@ public final class ClusterClock implements Clock {
             case JUMPED ->
                 "The clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
                         + ", and too few members have confirmed the new time. "
-                        + "Correct the clock (check NTP), or restart the node to accept the new time. " + refuses;
+                        + "Correct the clock (check NTP), or restart the node if the new time is right. " + refuses;
         };
     }
 

@@ -184,28 +184,20 @@ final class Peer {
         health.presumeUp();
     }
 
-    synchronized void failed(FailedCall call) {
+    synchronized void failed(FailedCall call, String reason) {
         answers = false;
         lastFailed = call;
         KvorumException why = call.why();
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
-                LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, reason(why));
+                LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, reason);
             }
         } else if (!reported) {
-            LOG.warn("Node {} at {} is unavailable, retrying with backoff: {}", node, address, reason(why));
+            LOG.warn("Node {} at {} is unavailable, retrying with backoff: {}", node, address, reason);
             reported = true;
         }
         health.failed(now);
-    }
-
-    /** For a log line that has already named the peer and said that it does not answer. */
-    private String reason(KvorumException why) {
-        String where = "Node " + node + " at " + address;
-        return String.valueOf(why.getMessage())
-                .replace(where + PeerHttp.UNREACHABLE, "")
-                .replace(where + PeerHttp.SILENT, "");
     }
 
     private boolean mayNotHaveStarted(KvorumException why, long nowNanos) {

@@ -16,7 +16,6 @@ import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -32,18 +31,11 @@ import java.util.function.Supplier;
  * nobody at the address was certainly not applied; one that was sent and not answered may have been.
  */
 final class PeerHttp {
-    static final String UNREACHABLE = " cannot be reached: ";
-    static final String SILENT = " did not respond: ";
-    private static final String OTHER_NODE = "a different node (";
-
     private static final Set<FailureCode> MEANING_ABSENT =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
 
     private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
             FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
-
-    /** Ends the message for an error reply that has no problem document. */
-    static final String NO_DETAILS = " response, possibly from a proxy";
 
     private static final String VERSION = BuildVersion.read();
 
@@ -140,7 +132,7 @@ final class PeerHttp {
         if (!toldOfItself || !own.isTooLittle(told) || !topology.get().isMember(node)) {
             return Future.succeededFuture(reply);
         }
-        return Future.failedFuture(new IOException(
+        return Future.failedFuture(new UnusableReplyException(
                 SpokenLevels.parse(told).tooLittle(node, own.own().uses(), VERSION)));
     }
 
@@ -194,7 +186,8 @@ final class PeerHttp {
                     code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
         } catch (RuntimeException notAProblem) {
             return new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, "Unexpected HTTP " + response.status() + NO_DETAILS);
+                    FailureCode.OUTCOME_UNKNOWN,
+                    "Unexpected HTTP " + response.status() + " response, possibly from a proxy");
         }
     }
 
@@ -217,7 +210,8 @@ final class PeerHttp {
         String answering = response.header(InternalHeaders.NODE);
         return node.equals(answering)
                 ? Future.succeededFuture(response)
-                : Future.failedFuture(new IOException(OTHER_NODE + answering + ") answered at that address"));
+                : Future.failedFuture(
+                        new UnusableReplyException("a different node (" + answering + ") answered at that address"));
     }
 
     /** What a failed call means for what it carried. */
@@ -238,20 +232,20 @@ final class PeerHttp {
                 || failure instanceof ConnectTimeoutException
                 || failure instanceof NoRouteToHostException
                 || failure instanceof UnknownHostException) {
-            // Netty's wrapper only repeats the address.
-            Throwable reason = failure.getCause() instanceof ConnectException ? failure.getCause() : failure;
-            return new KvorumException(FailureCode.UNAVAILABLE, where + UNREACHABLE + reason.getMessage());
+            return new KvorumException(FailureCode.UNAVAILABLE, where + " cannot be reached: " + reason(failure));
         }
         if (failure instanceof ConnectionPoolTooBusyException) {
             return new KvorumException(FailureCode.OVERLOADED, where + " is busy: all connections to it are in use");
         }
-        String why = String.valueOf(failure.getMessage());
-        if (failure instanceof IOException && failure.getCause() instanceof KvorumException) {
-            // A reply came, but SigningWire could not verify it.
-            return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + " sent " + why);
-        }
-        return new KvorumException(
-                FailureCode.OUTCOME_UNKNOWN, where + (why.startsWith(OTHER_NODE) ? UNREACHABLE : SILENT) + why);
+        String what = failure instanceof UnusableReplyException ? " is unavailable: " : " did not respond: ";
+        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where + what + reason(failure));
+    }
+
+    /** Why a call failed, for a sentence that has named the node already. */
+    static String reason(Throwable failure) {
+        // Netty's wrapper only repeats the address.
+        boolean isWrapped = failure instanceof ConnectException && failure.getCause() instanceof ConnectException;
+        return isWrapped ? failure.getCause().getMessage() : failure.getMessage();
     }
 
     /**

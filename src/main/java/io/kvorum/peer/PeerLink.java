@@ -175,7 +175,8 @@ final class PeerLink {
                     KvorumException known = http.explained(peer.node(), peer.address(), failure);
                     if (isAgainstPeer(failure, call, timeoutMillis)) {
                         long tookMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
-                        peer.failed(new Peer.FailedCall(known, beganNanos, tookMillis >= fairMillis));
+                        boolean wasSlow = tookMillis >= fairMillis;
+                        peer.failed(new Peer.FailedCall(known, beganNanos, wasSlow), PeerHttp.reason(failure));
                         failWaiting();
                     } else if (failure instanceof KvorumException) {
                         peer.answered();

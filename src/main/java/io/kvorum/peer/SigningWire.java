@@ -9,7 +9,6 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.SignedCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -61,23 +60,18 @@ public final class SigningWire implements Wire {
         if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
             return Future.succeededFuture(reply);
         }
-        KvorumException problem = PeerHttp.problem(reply);
-        String error = reply.status() / 100 == 2 ? "" : problem.getMessage();
-        if (error.endsWith(PeerHttp.NO_DETAILS)) {
-            return Future.failedFuture(
-                    new IOException(
-                            "received an unsigned HTTP " + reply.status()
-                                    + PeerHttp.NO_DETAILS
-                                    + ". If it came from the peer, check that both nodes have the same secret in access.clusterSecretFile"));
+        return Future.failedFuture(new UnusableReplyException(described(reply)));
+    }
+
+    private static String described(Reply unverified) {
+        String advice = ". If this persists, check that both nodes have the same secret in access.clusterSecretFile";
+        KvorumException problem = unverified.status() / 100 == 2 ? null : PeerHttp.problem(unverified);
+        if (problem == null || problem.code() == FailureCode.OUTCOME_UNKNOWN) {
+            return "it (or a proxy) sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
         }
-        String said = error.isEmpty()
-                ? "a reply that was not signed with this node's cluster secret"
-                : "the unverified reply \"" + error.replaceAll("[^ -~]", "?") + "\"";
+        String said = "it sent the unverified reply \"" + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";
         // A failed authentication comes with its own remedy.
-        String advice = problem.code() == FailureCode.UNAUTHENTICATED
-                ? ""
-                : ". If this persists, check that both nodes have the same secret in access.clusterSecretFile";
-        return Future.failedFuture(new IOException(said + advice, problem));
+        return problem.code() == FailureCode.UNAUTHENTICATED ? said : said + advice;
     }
 
     private static byte[] bytes(Buffer body) {

@@ -71,9 +71,10 @@ final class TlsFailures {
                 (found == null
                                 ? "its certificate " + subject
                                         + " is not a node certificate. Issue one from the cluster's CA that allows"
-                                        + " serverAuth and clientAuth and has the node id as its common name"
+                                        + " serverAuth and clientAuth and has the node id as its only common name"
                                 : "its certificate belongs to " + found + ", not " + meant
-                                        + ". Check the address and the certificate's common name")
+                                        + ". Check the address, and that the common name is the node id or"
+                                        + " tls.nodeCommonName")
                         + ". Alternatively, give all nodes the same access.clusterSecretFile",
                 null);
     }

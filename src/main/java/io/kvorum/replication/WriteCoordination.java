@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
@@ -224,10 +225,6 @@ final class WriteCoordination {
     }
 
     private static String naming(String lead, List<String> nodes) {
-        if (nodes.isEmpty()) {
-            return "";
-        }
-        int last = nodes.size() - 1;
-        return lead + (last == 0 ? "" : String.join(", ", nodes.subList(0, last)) + " and ") + nodes.get(last);
+        return nodes.isEmpty() ? "" : lead + NodeNames.listed(nodes);
     }
 }

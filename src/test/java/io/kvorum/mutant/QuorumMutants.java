@@ -81,8 +81,8 @@ final class QuorumMutants {
                             "A call that was sent and not answered counts as certainly not applied.")
                     .in(
                             "peer/PeerHttp.java",
-                            "FailureCode.OUTCOME_UNKNOWN, where + (why",
-                            "FailureCode.UNAVAILABLE, where + (why")
+                            "return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where",
+                            "return new KvorumException(FailureCode.UNAVAILABLE, where")
                     .caughtBySeed(52, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("read-deadline-ignored", "A read does not end at its deadline.")
                     .in(READ, "            alarm = ports.scheduler().after(remaining, this::expired);\n", "")

@@ -144,7 +144,7 @@ class MemberProofNodesTest {
 
         secret("node2", "a");
 
-        eventually(() -> get("node1", "/cluster/status").body().contains("same secret in access.clusterSecretFile"));
+        eventually(() -> get("node1", "/cluster/status").body().contains("access.clusterSecretFile must be the same"));
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -53,7 +54,8 @@ public final class SimClient {
             FailureCode.ID_TOO_OLD);
 
     /** Rounds of one key that run at once may leave an outcome unknown in any cluster. */
-    private static final String CROSSED = "because of a concurrent write to the same key";
+    private static final List<String> CROSSED =
+            List.of("overlapped with another write to the same key", "A concurrent write to this key prevented");
 
     private final SimCluster cluster;
     private final String name;
@@ -331,7 +333,7 @@ public final class SimClient {
         if (cluster.isCalm()
                 && failure instanceof KvorumException known
                 && !ANSWERS.contains(known.code())
-                && !known.getMessage().contains(CROSSED)
+                && CROSSED.stream().noneMatch(known.getMessage()::contains)
                 && !isQueuedAtFormerReplica(node, question, known)) {
             cluster.broken(new Violation(
                     Promise.NO_FAILURE_WITHOUT_FAULT,

@@ -145,6 +145,7 @@ class MemberSchedulesTest {
         script.start(3);
         script.pass(1_000);
         assertThat(script.read(1, KEY)).contains(REFUSED, "needs both of its voting nodes", "node2 is not responding");
+        assertThat(script.lists(1).inForce().ids()).containsExactly("node1", "node2");
         script.start(2);
         assertValueStandsAmong(1, 2, 3);
     }

@@ -1,0 +1,12 @@
+package io.kvorum.peer;
+
+import java.io.IOException;
+
+/** A reply came, but does not count as the peer's answer. The call may have been applied. */
+final class UnusableReplyException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    UnusableReplyException(String message) {
+        super(message);
+    }
+}
