@@ -30,8 +30,7 @@ public enum TokenFault {
         KvorumException plain = need.unauthenticated(why);
         Map<String, Object> facts = new HashMap<>(plain.facts());
         facts.put(MEMBER, word());
-        // The token is at fault, so naming the permission would point at the wrong cause. The facts still have it.
-        return new KvorumException(plain.code(), need.isForNodesOnly() ? plain.getMessage() : why, facts);
+        return new KvorumException(plain.code(), plain.getMessage(), facts);
     }
 
     private String word() {

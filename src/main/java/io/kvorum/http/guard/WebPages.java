@@ -66,7 +66,7 @@ public final class WebPages {
                     FailureCode.FOREIGN_HOST,
                     "The console is not available at " + request.authority().host()
                             + " while anonymous access is on. Use an IP address, enable accounts, or list all of the"
-                            + " node's host names in http.hosts"
+                            + " node's host names in http.hosts (the API will then reject other names)"
                             + BEHIND_A_PROXY);
         }
     }

@@ -56,7 +56,7 @@ public final class StateDirectory {
         if (!salvage) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    damage + ". Move the file aside or restart with --salvage. " + file.withoutIt(),
+                    damage + ". Move the file aside, or start once with --salvage. " + file.withoutIt(),
                     cause);
         }
         String aside = file.name() + ".damaged-" + clock.wallMillis();
