@@ -229,7 +229,8 @@ class SecuredCommandsTest extends CliTest {
     @Test
     void a_wait_ends_when_a_member_refuses() {
         assertThatThrownBy(() -> awaitMember(nodes.address("node1"), "shop"))
-                .hasMessageContaining("its progress could not be checked on node1");
+                .hasMessageContaining("its progress could not be checked because")
+                .hasMessageMatching("(?s).* because (authentication failed on node1|the request to node1 failed)\\..*");
     }
 
     @Test

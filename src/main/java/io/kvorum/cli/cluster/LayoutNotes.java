@@ -55,13 +55,13 @@ final class LayoutNotes {
     private static String failures(JsonObject tolerance) {
         int nodes = tolerance.getInteger("nodes");
         if (nodes == 0) {
-            return "Any further node failure can interrupt %s.";
+            return "A single node failure could now interrupt %s.";
         }
         Boolean zone = tolerance.getBoolean("zone");
         return "The cluster can lose " + (nodes == 1 ? "one node" : nodes + " nodes")
                 + (Boolean.TRUE.equals(zone) ? ", or one zone," : "")
                 + " and still serve %s."
-                + (Boolean.FALSE.equals(zone) ? " Losing a whole zone may interrupt them." : "");
+                + (Boolean.FALSE.equals(zone) ? " Losing a whole zone could interrupt these operations." : "");
     }
 
     private static String operations(List<String> requests) {

@@ -133,15 +133,15 @@ final class MemberCalls {
             if (isSilent.test(member.getString("id"))
                     && failures.get(member.getString("address")) instanceof KvClientException failure
                     && isLasting(failure)) {
+                String id = member.getString("id");
                 String why = failure.status() == FailureCode.UNAUTHENTICATED.status()
-                        ? "Authentication failed. Check your credentials and that every node has the current"
-                                + " accounts file"
-                        : failure.detail();
+                        ? "authentication failed on " + id + ". Check your credentials, and make sure that every node"
+                                + " has the current accounts file"
+                        : "the request to " + id + " failed. " + failure.detail();
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but its progress could not be checked on " + member.getString("id") + ". "
-                                + why);
+                        "The change was made, but its progress could not be checked because " + why);
             }
         }
     }

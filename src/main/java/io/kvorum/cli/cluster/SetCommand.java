@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Change N, W, R, zones or members without downtime.",
             "All nodes must be up, and new nodes must be started with --join. With --wait, the command retries until"
-                    + " they are ready. It is safe to repeat."
+                    + " they are ready. It is safe to run the command again."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",
@@ -86,8 +86,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the deployed nodes (id=host:port,...). The cluster is changed only if --keep"
-                    + " would remove one of these nodes. A missing file means no change.")
+            description = "File listing the currently deployed nodes (id=host:port,...). If --keep includes all of"
+                    + " them, or the file does not exist, the command does nothing.")
     private String peersFile;
 
     @Option(
@@ -126,7 +126,7 @@ public final class SetCommand extends ClientCommand {
     protected void execute() {
         check();
         if (peersFile != null && ids(keep).containsAll(deployed())) {
-            console().tell("--keep lists every node in the peers file, so there is nothing to change");
+            console().tell("nothing to change: --keep includes every node listed in --peers-file");
             return;
         }
         if (cancel) {
@@ -136,7 +136,7 @@ public final class SetCommand extends ClientCommand {
                             RawClient.http(session.vertx(), servers).cancelMove()));
             show(
                     view,
-                    "If a layout change was in progress, it has been cancelled. Current layout: "
+                    "Cancelled any layout change that was in progress. Current layout: "
                             + LayoutText.layout(view.getJsonObject("present")) + ".");
             return;
         }
@@ -242,8 +242,8 @@ public final class SetCommand extends ClientCommand {
         JsonObject to = plan.getJsonObject("to");
         if (goal.namesQuorum() && to.getInteger("w") + to.getInteger("r") <= to.getInteger("n")) {
             console()
-                    .tell("warning: with " + LayoutText.quorum(to)
-                            + ", W + R does not exceed N, so a read may miss an acknowledged write");
+                    .tell("warning: a read may miss an acknowledged write, because W + R is not greater than N ("
+                            + LayoutText.quorum(to) + ")");
         }
         if (!plan.getBoolean("fits")) {
             throw new CliException(Exit.CONFLICT, FailureCode.MEMBER_CONFLICT.code(), plan.getString("detail"));
@@ -268,8 +268,8 @@ public final class SetCommand extends ClientCommand {
             throw new CliException(
                     Exit.NOT_FOUND,
                     FailureCode.UNKNOWN_MEMBER.code(),
-                    "No node in --keep \"" + keep + "\" belongs to the cluster. Known nodes: "
-                            + String.join(", ", nodes));
+                    "--keep must include at least one of the cluster's nodes (" + String.join(", ", nodes) + "), got \""
+                            + keep + "\"");
         }
         return kept.size() == nodes.size() ? null : kept;
     }

@@ -4,6 +4,7 @@ import io.kvorum.cluster.VotingStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -17,17 +18,25 @@ final class Settling {
     private final Map<String, JsonObject> healths;
 
     private enum Stage {
-        SILENT("is not responding"),
-        STARTING("is starting"),
-        UNAWARE("has not seen the change yet"),
-        RECEIVING("is receiving keys"),
-        ELECTING("is updating the list of nodes that vote on conditional writes"),
-        DONE("");
+        SILENT("is", "are", "not responding"),
+        STARTING("is", "are", "starting"),
+        UNAWARE("has", "have", "not seen the change yet"),
+        RECEIVING("is", "are", "receiving keys"),
+        ELECTING("is", "are", "updating the list of nodes that vote on conditional writes"),
+        DONE("", "", "");
 
+        private final String singular;
+        private final String plural;
         private final String words;
 
-        Stage(String words) {
+        Stage(String singular, String plural, String words) {
+            this.singular = singular;
+            this.plural = plural;
             this.words = words;
+        }
+
+        String describe(List<String> ids) {
+            return LayoutText.listed(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words;
         }
     }
 
@@ -100,12 +109,12 @@ final class Settling {
      */
     String conclusion(String safe) {
         String reasons = hindrances.entrySet().stream()
-                .map(reason -> "Reported by " + LayoutText.listed(reason.getValue()) + ": " + reason.getKey())
+                .map(reason -> "Conditional writes are unavailable on " + LayoutText.listed(reason.getValue()) + ". "
+                        + reason.getKey())
                 .collect(Collectors.joining(". "));
         return hindrances.isEmpty()
                 ? "all keys have been transferred; " + safe
-                : "do not stop any node yet, because even a removed node may be needed to unblock conditional writes. "
-                        + reasons;
+                : "do not stop any node yet; removed nodes may still be needed for recovery. " + reasons;
     }
 
     boolean isSilent(String id) {
@@ -120,12 +129,21 @@ final class Settling {
     /** Who is behind, and why. */
     @Override
     public String toString() {
-        return behind.entrySet().stream()
-                .map(member -> member.getKey() + " " + member.getValue().words + keys(member.getKey()))
-                .collect(Collectors.joining("; "));
+        Map<Stage, List<String>> byStage = new EnumMap<>(Stage.class);
+        behind.forEach((id, stage) ->
+                byStage.computeIfAbsent(stage, first -> new ArrayList<>()).add(id));
+        List<String> clauses = new ArrayList<>();
+        byStage.forEach((stage, ids) -> {
+            if (stage == Stage.RECEIVING) {
+                ids.forEach(id -> clauses.add(stage.describe(List.of(id)) + keys(id)));
+            } else {
+                clauses.add(stage.describe(ids));
+            }
+        });
+        return String.join("; ", clauses);
     }
 
     private String keys(String id) {
-        return behind.get(id) == Stage.RECEIVING ? " (" + healths.get(id).getValue("keys") + " so far)" : "";
+        return " (" + healths.get(id).getValue("keys") + " so far)";
     }
 }

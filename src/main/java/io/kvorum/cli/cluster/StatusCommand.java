@@ -108,7 +108,7 @@ public final class StatusCommand extends ClientCommand {
                     .toList();
             if (!ids.isEmpty()) {
                 lines.append("%n%n%s cannot reach %s. If this persists, check the network between them."
-                        .formatted(node.getString("id"), String.join(", ", ids)));
+                        .formatted(node.getString("id"), LayoutText.listed(ids)));
             }
         }
         return lines.toString();
@@ -160,12 +160,13 @@ public final class StatusCommand extends ClientCommand {
         for (Object member : status.getJsonArray("nodes", new JsonArray())) {
             JsonObject node = (JsonObject) member;
             if (node.getValue("epoch") != null) {
-                byDigest.computeIfAbsent(node.getString("accounts", "none"), first -> new ArrayList<>())
-                        .add(node.getString("id"));
+                String digest = node.getString("accounts");
+                String label = digest == null ? "no accounts" : "checksum " + digest;
+                byDigest.computeIfAbsent(label, first -> new ArrayList<>()).add(node.getString("id"));
             }
         }
         String groups = byDigest.entrySet().stream()
-                .map(group -> String.join(", ", group.getValue()) + ": checksum " + group.getKey())
+                .map(group -> String.join(", ", group.getValue()) + ": " + group.getKey())
                 .collect(Collectors.joining("; "));
         return byDigest.size() < 2
                 ? ""

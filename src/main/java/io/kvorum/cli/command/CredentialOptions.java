@@ -66,7 +66,7 @@ public final class CredentialOptions {
     KvClientOptions addTo(KvClientOptions options, Console console) {
         NamedFile trusted = file(console, "--cacert", authorities, "KVORUM_CACERT", false);
         NamedFile own = file(console, "--cert", certificate, "KVORUM_CERT", false);
-        NamedFile ownKey = file(console, "--key (--cert-key)", key, "KVORUM_KEY", true);
+        NamedFile ownKey = file(console, "--cert-key/--key", key, "KVORUM_KEY", true);
         if ((own == null) != (ownKey == null)) {
             throw new IllegalArgumentException(
                     "A client certificate needs both --cert and --cert-key (or KVORUM_CERT and KVORUM_KEY)");

@@ -8,9 +8,9 @@ public final class ExitStatusHelp {
     public static final String NO_READ_QUORUM =
             "5:no node was reachable, or too few replicas responded in time; try again";
     public static final String NO_WRITE_QUORUM =
-            "5:the cluster is unavailable. If the error code is \"outcome_unknown\", \"internal\" or an HTTP status such"
-                    + " as \"status 502\", the write may have been applied. With any other code, nothing was written and"
-                    + " it is safe to retry";
+            "5:the cluster is unavailable. If the error message ends with (outcome_unknown), (internal) or an HTTP"
+                    + " status such as (status 502), the write may have been applied. Otherwise, nothing was written"
+                    + " and it is safe to retry";
     public static final String CHANGE_UNFINISHED =
             "5:the cluster is unavailable, the outcome is unknown, or --wait timed out (still_waiting). The change may"
                     + " still be running. Do not stop a node or make another change until it has finished";

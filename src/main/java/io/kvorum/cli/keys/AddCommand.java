@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "0:the amount was added",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:the result is out of range (--min, --max or 64 bits), the current value is not an integer,"
+            "4:the result would violate --min or --max or overflow 64 bits, the current value is not an integer,"
                     + " or the cluster does not support this command",
             ExitStatusHelp.NO_WRITE_QUORUM
         },

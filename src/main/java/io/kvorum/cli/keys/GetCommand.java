@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the key does not exist",
-            "4:the key has siblings (conflicting values), --wait timed out, or the cluster does not support this kind"
-                    + " of read",
+            "4:the key has siblings (conflicting values), --wait timed out, or the cluster must be upgraded to"
+                    + " support this request",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the list may be incomplete because too few replicas responded (only with --partial)",
-            "4:a node runs a version that is too old for this command or its options",
+            "4:a node runs an older version that does not support this command or one of its options",
             "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {
@@ -52,8 +52,8 @@ public final class ListCommand extends ClientCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Group keys like directories, with TEXT as the separator. Prints one entry for each group"
-                    + " directly under --prefix.")
+            description = "Treat TEXT as a directory separator, and list only the keys and directories directly"
+                    + " under PREFIX.")
     private String delimiter;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to print.")
@@ -73,7 +73,7 @@ public final class ListCommand extends ClientCommand {
 
     @Option(
             names = "--partial",
-            description = "If too few replicas respond, list the keys on the available nodes instead of failing.")
+            description = "If too few replicas respond, print a partial list instead of failing.")
     private boolean partial;
 
     @Mixin

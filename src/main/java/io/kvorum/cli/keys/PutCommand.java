@@ -144,7 +144,7 @@ public final class PutCommand extends ClientCommand {
     private Value document(byte[] bytes) {
         String text = Utf8.decodeOrNull(bytes);
         if (text == null) {
-            throw notJson("The value is not valid UTF-8, which JSON requires");
+            throw notJson("The value cannot be stored as JSON because it is not valid UTF-8");
         }
         try {
             return Value.json(text);

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes are for live keys and values, before replication. Quota usage is measured on the responding"
-                    + " node and also includes metadata, tombstones and expired values.",
+            "%nSizes count one copy of each live key and its value. Quota usage is measured on the node that"
+                    + " responds, and also includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",
@@ -54,7 +54,7 @@ public final class UsageCommand extends ClientCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Separator that ends a prefix (default: both \"/\" and \":\").")
+            description = "Separator used to group keys by prefix (default: both \"/\" and \":\").")
     private String delimiter;
 
     @Option(names = "--top", paramLabel = "N", description = "Show the N largest prefixes and keys (default 10).")

@@ -94,9 +94,9 @@ final class Job implements AutoCloseable {
         for (supervise(abort); !isOver(); supervise(abort)) {
             if (!told && endingSinceNanos == null && millisSince(startNanos) >= IDLE_POLL_MILLIS) {
                 told = true;
-                tell.accept("Waiting for the command's background processes (PID "
+                tell.accept("Waiting for the command's background processes ("
                         + tree.leaders().stream()
-                                .map(process -> Long.toString(process.pid()))
+                                .map(process -> "PID " + process.pid())
                                 .collect(Collectors.joining(", "))
                         + ") to exit before releasing the lock. To avoid this wait, start them with setsid or nohup");
             }

@@ -42,8 +42,8 @@ public final class Signals {
             install(signal(name), proxy(name, handler));
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
             LOG.warn(
-                    "Cannot handle SIG{} on this platform, so this signal will stop the node without a clean"
-                            + " shutdown",
+                    "Cannot install a SIG{} handler on this platform, so the node will not shut down cleanly if it"
+                            + " receives this signal",
                     name,
                     e);
         }

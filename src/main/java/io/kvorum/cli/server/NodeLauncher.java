@@ -152,7 +152,9 @@ public final class NodeLauncher implements ServerLauncher {
                         askOnce(vertx, config.http().host(), node.port())
                                 .onSuccess(answered -> run.stop(Exit.OK))
                                 .onFailure(failure -> {
-                                    LOG.error("The readiness check failed after startup: {}", failure.getMessage());
+                                    LOG.error(
+                                            "The node started but failed its readiness check. {}",
+                                            failure.getMessage());
                                     run.stop(Exit.ERROR);
                                 });
                     }

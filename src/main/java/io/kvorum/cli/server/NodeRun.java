@@ -70,7 +70,7 @@ final class NodeRun {
         }
         stopping = true;
         if (node == null) {
-            LOG.info("Received a stop signal during startup; exiting immediately. No data is lost");
+            LOG.info("Received a stop signal during startup; exiting immediately. No data was lost");
             ended.complete(status);
             return;
         }

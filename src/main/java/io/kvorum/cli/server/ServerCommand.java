@@ -57,7 +57,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--stop-when-ready",
-            description = "Exit as soon as the node is ready, to verify that it can start with its data.")
+            description = "Exit as soon as the node is ready. Use this to check that the node can load its data.")
     private boolean stopWhenReady;
 
     @Option(

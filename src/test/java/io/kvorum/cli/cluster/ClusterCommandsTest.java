@@ -183,7 +183,7 @@ class ClusterCommandsTest extends CliTest {
                         "It does not fit.",
                         "The cluster can lose one node, or one zone, and still serve reads, listings and"
                                 + " conditional writes.",
-                        "Any further node failure can interrupt writes.",
+                        "A single node failure could now interrupt writes.",
                         "",
                         "Warning: Mind the zones.");
     }
@@ -212,7 +212,7 @@ class ClusterCommandsTest extends CliTest {
                 .filteredOn(line -> line.contains("reach"))
                 .containsExactly(
                         "a cannot reach c. If this persists, check the network between them.",
-                        "e cannot reach b, c. If this persists, check the network between them.");
+                        "e cannot reach b and c. If this persists, check the network between them.");
     }
 
     @Test
@@ -276,7 +276,7 @@ class ClusterCommandsTest extends CliTest {
         status.getJsonArray("nodes").getJsonObject(1).put("epoch", 1);
         node.route("GET /cluster/status", 200, status);
         assertThat(run("cluster", "status").out())
-                .contains("Account settings differ between nodes (node1: checksum 0a1b; node-two: checksum none).");
+                .contains("Account settings differ between nodes (node1: checksum 0a1b; node-two: no accounts).");
     }
 
     @Test

@@ -28,7 +28,7 @@ class GrowingCommandsTest extends CliTest {
             Map<String, String> first = Map.of("KVORUM_SERVER", nodes.address("node1"));
 
             Futures.await(nodes.joining("node2", "node1"));
-            awaitStatus(first, "node2  joining", "1 copy; start one more node", "Any further node failure can");
+            awaitStatus(first, "node2  joining", "1 copy; start one more node", "A single node failure could now");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 1", "kvorum_nodes_joining 1");
             assertThat(run(first, "cluster", "set", "--members", "node1,node2")

@@ -85,7 +85,7 @@ class SetCommandTest extends CliTest {
         node.route("POST /cluster/layout", 200, plan().put("to", layout(3, "a").put("w", 1)));
 
         assertThat(run("cluster", "set", "--w", "1").err())
-                .contains("warning: with n=3 w=1 r=2, W + R does not exceed N");
+                .contains("warning: a read may miss", "W + R is not greater than N (n=3 w=1 r=2)");
     }
 
     @ParameterizedTest

@@ -78,7 +78,7 @@ class WaitOptionTest extends CliTest {
 
         assertThat(left.exit()).isZero();
         assertThat(left.err())
-                .contains("do not stop any node yet", "even a removed node", "Add a node.")
+                .contains("do not stop any node yet", "removed nodes may still be needed", "Add a node.")
                 .doesNotContain("can now stop");
     }
 
