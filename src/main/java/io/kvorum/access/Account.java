@@ -35,8 +35,8 @@ public record Account(
         Objects.requireNonNull(rights, "rights");
         if (name == null || !NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "an account name must be 1 to 64 letters, digits, dots, dashes, underscores or @,"
-                            + " starting with a letter or digit");
+                    "an account name must consist of 1 to 64 letters, digits, dots, dashes, underscores or @ signs,"
+                            + " and must start with a letter or digit");
         }
         if (Stream.of(sha256, commonName, jwtSubject).filter(Objects::nonNull).count() != 1) {
             throw new IllegalArgumentException(

@@ -95,9 +95,12 @@ public final class AccountsCodec {
     }
 
     private static Account account(JsonNode json) {
-        if (!json.isObject() || !json.properties().stream().allMatch(member -> MEMBERS.contains(member.getKey()))) {
+        if (!json.isObject()) {
+            throw new IllegalArgumentException("the account must be a JSON object");
+        }
+        if (!json.properties().stream().allMatch(member -> MEMBERS.contains(member.getKey()))) {
             throw new IllegalArgumentException(
-                    "the account must be an object with only these fields: " + String.join(", ", MEMBERS));
+                    "the account has an unknown field. Valid fields are " + String.join(", ", MEMBERS));
         }
         if (json.has("revoked") && !json.get("revoked").isBoolean()) {
             throw new IllegalArgumentException("\"revoked\" must be true or false");
@@ -125,8 +128,8 @@ public final class AccountsCodec {
         json.forEach(word -> words.add(word.asText()));
         if (!json.isArray() || !words.stream().allMatch(Rights::isOne)) {
             throw new IllegalArgumentException(
-                    "\"rights\" must be an array. Valid values are read:PREFIX, write:PREFIX, monitor and admin"
-                            + " (case-sensitive)");
+                    "\"rights\" must be an array of strings. Each string must be \"read:PREFIX\", \"write:PREFIX\","
+                            + " \"monitor\" or \"admin\" (case-sensitive)");
         }
         return Rights.of(words);
     }

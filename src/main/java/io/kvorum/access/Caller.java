@@ -9,7 +9,6 @@ import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Who sent a request. What it refuses depends on the key's name alone, so no refusal tells whether a key exists.
@@ -62,7 +61,9 @@ public record Caller(Kind kind, String name, Rights rights) {
                         || WriteRequest.needsRounds(options))) {
             String writes = WriteRequest.needsRounds(options)
                     ? "Conditional and atomic writes"
-                    : conflicts == ConflictPolicy.SIBLINGS ? "Writes that keep siblings" : "Writes with returnBody";
+                    : conflicts == ConflictPolicy.SIBLINGS
+                            ? "When conflicting values (siblings) are kept, writes"
+                            : "Writes with returnBody";
             throw lacks(
                     Rights.READ,
                     " for this key. " + writes + " require read permission because they can reveal stored data");
@@ -89,11 +90,12 @@ public record Caller(Kind kind, String name, Rights rights) {
     }
 
     private static String reach(String right, List<String> prefixes) {
-        return prefixes.isEmpty()
-                ? "it cannot " + right + " any keys"
-                : prefixes.stream()
-                        .collect(Collectors.joining(
-                                "\" or \"", "it can only " + right + " keys that begin with \"", "\""));
+        if (prefixes.isEmpty()) {
+            return "it cannot " + right + " any keys";
+        }
+        int last = prefixes.size() - 1;
+        String others = last == 0 ? "" : String.join("\", \"", prefixes.subList(0, last)) + "\" or \"";
+        return "it can only " + right + " keys that begin with \"" + others + prefixes.get(last) + "\"";
     }
 
     /**

@@ -38,8 +38,9 @@ public final class ClusterSecret {
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
         if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < LEAST_LENGTH)) {
-            throw new IllegalArgumentException("it contains no secret, or a secret shorter than " + LEAST_LENGTH
-                    + " characters. Put one secret on each line; generate secrets with \"openssl rand -hex 32\"");
+            String found = lines.isEmpty() ? "no secrets" : "a secret shorter than " + LEAST_LENGTH + " characters";
+            throw new IllegalArgumentException("it contains " + found
+                    + ". Put one secret on each line; generate secrets with \"openssl rand -hex 32\"");
         }
         return lines.stream().map(ClusterSecret::new).toList();
     }

@@ -166,10 +166,7 @@ public final class VertxBus implements Bus {
 
     private static KvorumException undelivered(String address, Throwable cause) {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
-            return new KvorumException(
-                    FailureCode.NOT_READY,
-                    "The node is starting or stopping, so the event bus address " + address
-                            + " has no handler. Try again");
+            return new KvorumException(FailureCode.NOT_READY, "The node is starting or stopping; try again");
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }

@@ -270,7 +270,7 @@ public final class Main {
             },
             footer = {
                 "%nEach command's help describes its own exit statuses.",
-                "%n--server, --timeout and the TLS and token options may also precede the command.",
+                "%nThe --server, --timeout, TLS and token options can also go before the command.",
                 "%nExamples:",
                 "  kvorum server",
                 "  kvorum put hello world",

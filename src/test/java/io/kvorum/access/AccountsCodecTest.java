@@ -40,7 +40,7 @@ class AccountsCodecTest {
     {"name":"a","sha256":"kvt_secret","rights":[]}                    | not the token
     {"name":"a","rights":[]}                                          | exactly one of
     {"name":"a","commonName":"a","rights":["Read:a"]}                 | case-sensitive
-    {"name":"a","commonName":"a","rights":[],"expire":"kvt_secret"}   | only these fields
+    {"name":"a","commonName":"a","rights":[],"expire":"kvt_secret"}   | an unknown field
     {"name":"a","commonName":"a","rights":[],"expires":"90d"}         | a timestamp
     {"name":"a","commonName":"a","rights":[],"revoked":"true"}        | true or false
     {"name":"a","commonName":"a","rights":[],"rights":["admin"]}      | duplicate field

@@ -57,9 +57,12 @@ final class AccountsOption {
                             .accountsFile(),
                     DEFAULT);
         } catch (ConfigException e) {
-            String problem = Files.notExists(TypedPath.of(path))
-                    ? "The configuration file " + path + " does not exist. Check the path"
-                    : e.getMessage() + ". Fix the configuration";
+            String problem = "The configuration file " + path + " does not exist. Check the path";
+            if (!Files.notExists(TypedPath.of(path))) {
+                e.errors().forEach(error -> console.tell(error.toString()));
+                int count = e.errors().size();
+                problem = "The configuration is invalid. Fix the " + (count == 1 ? "error" : "errors") + " above";
+            }
             throw new CliException(Exit.USAGE, "usage", problem + ", or specify the accounts file with --file");
         }
     }
@@ -67,9 +70,8 @@ final class AccountsOption {
     /** An empty file has no accounts: somebody made it beforehand, to give it its owner. */
     static Accounts read(NamedFile file) {
         if (Files.notExists(file.path())) {
-            throw file.unusable(
-                    "it does not exist. Run \"kvorum token create\" to create it, or specify another file with"
-                            + " --file");
+            throw new IllegalArgumentException("The accounts file " + file.path()
+                    + " does not exist. Run \"kvorum token create\" to create it, or specify another file with --file");
         }
         String text = file.read();
         try {

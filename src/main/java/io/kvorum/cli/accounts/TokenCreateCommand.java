@@ -70,7 +70,7 @@ public final class TokenCreateCommand implements Runnable {
             description = "Allow writing and deleting keys with this prefix; \"\" means all keys. Repeatable.")
     private List<String> write = List.of();
 
-    @Option(names = "--monitor", description = "Allow viewing health, members and metrics.")
+    @Option(names = "--monitor", description = "Allow viewing node health, the member list and metrics.")
     private boolean monitor;
 
     @Option(
@@ -137,8 +137,8 @@ public final class TokenCreateCommand implements Runnable {
     private void requireFreeCommonName(Accounts before, Account account) {
         Account other = commonName == null ? null : before.ofCertificate(commonName);
         if (other != null && !other.name().equals(name) && !other.name().equals(account.retiredName())) {
-            throw new IllegalArgumentException("No account was created. Account \"" + other.name()
-                    + "\" already uses this common name. Choose another common name");
+            throw new IllegalArgumentException("Account \"" + other.name()
+                    + "\" already uses this common name, so no account was created. Choose another common name");
         }
     }
 
@@ -241,15 +241,15 @@ public final class TokenCreateCommand implements Runnable {
         }
         console.tell("Copy " + file + " to each node"
                 + (isFirst
-                        ? ", make it readable by the node's user, and start the node with --set"
+                        ? ", make it readable by the user that runs Kvorum, and start the node with --set"
                                 + " access.accountsFile=" + file.toAbsolutePath()
                         : ". Nodes that already use this file as access.accountsFile reload it without a restart."));
     }
 
     private String howToLogIn() {
         if (jwtSubject != null) {
-            return "Clients pass their JWT with --token-file. All nodes need jwt.keysFile and version 0.3.0 or later;"
-                    + " older nodes will reject this accounts file.";
+            return "Clients authenticate by passing a JWT with --token-file. Every node must have jwt.keysFile set and"
+                    + " run version 0.3.0 or later; older nodes will reject this accounts file.";
         }
         return commonName == null
                 ? "The token is shown only once; clients pass it with KVORUM_TOKEN or --token-file."

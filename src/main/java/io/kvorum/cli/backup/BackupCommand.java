@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "1:the file could not be written, or the account lacks permission to read all keys",
             ExitStatusHelp.USAGE,
             "3:a partial backup was written (--partial) and may be missing keys",
-            "4:the cluster cannot list keys until its upgrade is complete",
+            "4:the cluster must be fully upgraded before it can list keys",
             "5:the cluster is unreachable or too few replicas responded; no backup was written"
         },
         footer = {
@@ -80,8 +80,8 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--metrics-file",
             paramLabel = "FILE",
-            description = "With --dir, write the time of the newest backup to this file for the Prometheus"
-                    + " node_exporter.")
+            description = "With --dir, write the newest backup's timestamp to this file as a Prometheus metric, for"
+                    + " node_exporter to collect.")
     private String metricsFile;
 
     @Mixin
@@ -126,7 +126,7 @@ public final class BackupCommand extends ClientCommand {
                     }
                 })));
         if (incomplete) {
-            throw CliException.incomplete("The backup was written, but is partial");
+            throw CliException.incomplete("The backup was written, but it is partial");
         }
     }
 
@@ -221,7 +221,7 @@ public final class BackupCommand extends ClientCommand {
         try (Progress progress = new Progress(
                 console(),
                 keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN,
-                "The backup is unusable. Run the command again")) {
+                "This backup is unfinished and cannot be used. Run the command again")) {
             String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
             ExportRun export = new ExportRun(cluster, progress);
             Origin origin = export.ask(cluster::origin);

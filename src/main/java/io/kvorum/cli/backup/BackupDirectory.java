@@ -69,7 +69,7 @@ final class BackupDirectory {
         List<Backup> candidates = of(typed).candidates(warning -> console.tell("warning: " + warning));
         if (candidates.size() > 1) {
             Backup.table(candidates).takeLines().forEach(console::tell);
-            throw new IOException(doubt(candidates) + ". Specify which of the files above to use");
+            throw new IOException(doubt(candidates) + ". Specify one of the files listed above");
         }
         return announce(typed, candidates, console).get(0);
     }
@@ -92,10 +92,11 @@ final class BackupDirectory {
         List<String> paths = backups.stream()
                 .map(backup -> typed + (typed.endsWith("/") ? "" : "/") + backup.name())
                 .toList();
-        String lead = paths.size() == 1
-                ? "using the newest backup, "
-                : doubt(backups) + ". Verifying " + paths.size() + " backups: ";
-        console.tell(lead + String.join(", ", paths));
+        String listed = String.join(", ", paths);
+        console.tell(
+                paths.size() == 1
+                        ? "using the newest backup, " + listed
+                        : "verifying " + paths.size() + " backups (" + listed + ") because " + doubt(backups));
         return paths;
     }
 
@@ -104,7 +105,7 @@ final class BackupDirectory {
             return "the newest backup is unreadable";
         }
         if (candidates.stream().map(Backup::prefix).distinct().count() > 1) {
-            return "the directory contains backups of different prefixes";
+            return "the backups in the directory cover different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
             return "a later backup has far fewer keys than an earlier one, so data may have been lost";
@@ -174,7 +175,7 @@ final class BackupDirectory {
             return OwnerOnly.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new IOException(
-                    "this user needs write access to the directory, and to the file " + LOCK + " in it", e);
+                    "permission denied. You need write access to the directory and its " + LOCK + " file", e);
         }
     }
 
@@ -225,9 +226,9 @@ final class BackupDirectory {
         series.candidates().stream()
                 .skip(1)
                 .filter(backup -> !expired.contains(backup))
-                .forEach(backup -> warn.accept("not removing " + backup.name() + ", which has "
-                        + Writing.keys(backup.keys()) + ". The key count has since dropped by more than half."
-                        + " Delete the file if the drop was intended"));
+                .forEach(backup -> warn.accept("not removing " + backup.name() + " ("
+                        + Writing.keys(backup.keys()) + ") because the number of keys dropped by more than half after"
+                        + " it was taken. If that was intended, delete the file manually"));
         warnOfOtherOrigins(older, added, warn);
     }
 

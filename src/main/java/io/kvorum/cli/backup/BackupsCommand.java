@@ -99,8 +99,8 @@ public final class BackupsCommand {
 
     @Command(
             name = "cat",
-            description = "Copy a backup to standard output, for example through kubectl exec. Verify the copy"
-                    + " afterwards.",
+            description = "Write a backup to standard output, for example to download it with kubectl exec. Verify the"
+                    + " copy afterwards.",
             exitCodeList = {"0:the file was copied", "1:the file could not be copied", ExitStatusHelp.USAGE},
             footer = {"%nExample:", "  kvorum backups cat /backups > latest.backup"})
     public static final class Cat implements Runnable {

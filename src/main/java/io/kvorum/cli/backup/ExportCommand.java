@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "0:all keys that the account can read were exported",
             "1:the node rejected the request, or the file could not be written or resumed",
             ExitStatusHelp.USAGE,
-            "4:the cluster cannot list keys until its upgrade is complete",
+            "4:the cluster must be fully upgraded before it can list keys",
             "5:the cluster is unreachable or too few replicas responded; continue with --resume"
         },
         footer = {
@@ -113,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
         String firstNow = ExportRun.firstKey(cluster, prefix);
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
-                    .tell("warning: the cluster has keys that sort before the first key in " + file
-                            + ", and --resume skipped them. To include them, export again without --resume");
+                    .tell("warning: some keys were not exported. They sort before the first key in " + file
+                            + ", so --resume skipped them. To include them, export again without --resume");
         }
     }
 

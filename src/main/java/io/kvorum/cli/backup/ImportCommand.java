@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
-        description = "Import keys from a file. Safe to repeat.",
+        description = "Import keys from a file. It is safe to import the same file again.",
         exitCodeList = {
-            "0:all keys were written, except expired ones",
+            "0:all keys were written (expired keys are skipped)",
             "1:the file cannot be read or parsed, or some entries were rejected",
             ExitStatusHelp.USAGE,
             "5:the cluster became unavailable and the import may be incomplete. Run it again"
@@ -64,7 +64,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--time-zone",
             paramLabel = "ZONE",
-            description = "Default time zone for expiry times, such as UTC, +01:00 or Europe/Berlin.")
+            description = "Time zone to assume if an expiry time has none. Examples: UTC, +01:00, Europe/Berlin.")
     private ZoneId zone;
 
     @Option(
@@ -76,7 +76,8 @@ public final class ImportCommand extends ClientCommand {
 
     @Option(
             names = "--partial",
-            description = "Accept \"kvorum list\" or etcdctl output that is incomplete or was cut off by --limit.")
+            description = "Accept output from \"kvorum list\" or \"etcdctl get\" even if it is incomplete or was cut"
+                    + " off by --limit.")
     private boolean partial;
 
     @Option(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = "Restore keys from a backup into a running cluster.",
         exitCodeList = {
-            "0:all requested keys were written, except expired ones",
+            "0:all requested keys were written (expired keys are skipped)",
             "1:the backup is corrupt or unreadable, no suitable backup was found in the directory, or some"
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys. This uses conditional writes, so later reads and writes of"
-                    + " these keys need a majority of replicas, even if R or W is lower.")
+            description = "Restore only missing keys. Uses conditional writes: once a key has been written this way,"
+                    + " reading or writing it requires a majority of replicas, even if R or W is lower.")
     private boolean missingOnly;
 
     @Option(
@@ -68,7 +68,7 @@ public final class RestoreCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Count what would be restored, and write nothing.")
     private boolean dryRun;
 
-    @Option(names = "--partial", description = "Allow a partial backup, which may be missing keys.")
+    @Option(names = "--partial", description = "Restore the backup even if it is partial and may be missing keys.")
     private boolean partial;
 
     public RestoreCommand(Console console) {
@@ -103,7 +103,7 @@ public final class RestoreCommand extends ClientCommand {
             long unused = backup.verify();
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
-                        "Nothing was restored because the backup is partial", ". Use --partial to restore anyway");
+                        "The backup is partial", ". Nothing was restored; use --partial to restore it anyway");
             }
         }
     }
@@ -142,8 +142,8 @@ public final class RestoreCommand extends ClientCommand {
                     Exit.CONFLICT,
                     "not_empty",
                     "The cluster already has keys" + Writing.under(scope)
-                            + ", so nothing was written. Use --missing-only to keep their values, or --overwrite"
-                            + " to replace them from the backup");
+                            + ", so nothing was written. Use --missing-only to keep the existing values, or --overwrite"
+                            + " to replace them");
         }
         if (first.partial()) {
             throw new CliException(
@@ -161,8 +161,8 @@ public final class RestoreCommand extends ClientCommand {
         }
         return "The remaining keys were not restored. To finish, run the command again"
                 + (missingOnly
-                        ? ". It starts from the beginning and skips keys that already exist"
-                        : " with --overwrite. It starts from the beginning");
+                        ? "; it will start over and skip keys that already exist"
+                        : " with --overwrite; it will start over from the first key");
     }
 
     private String forecast(ImportRun run, String scope) {
@@ -172,7 +172,7 @@ public final class RestoreCommand extends ClientCommand {
         return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
                 + Writing.under(scope)
                 + (run.existing() == 0 ? "" : existing)
-                + (run.ended() == 0 ? "" : " and skip " + run.ended() + " expired");
+                + (run.ended() == 0 ? "" : " and skip " + Writing.expired(run.ended()));
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {

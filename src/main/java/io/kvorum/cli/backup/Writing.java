@@ -30,7 +30,11 @@ public final class Writing {
         return keys(run.keys())
                 + under(prefix)
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
-                + (run.ended() == 0 ? "" : ", skipped " + run.ended() + " expired");
+                + (run.ended() == 0 ? "" : ", skipped " + expired(run.ended()));
+    }
+
+    static String expired(long count) {
+        return count + (count == 1 ? " expired key" : " expired keys");
     }
 
     /**

@@ -94,16 +94,17 @@ public final class ClusterCommand {
             show(answer, members(answer));
             List<String> joining = LayoutText.ids(answer, "joining");
             if (!joining.isEmpty()) {
-                console()
-                        .tell("nodes still joining (not yet members): " + String.join(", ", joining)
-                                + ". Run \"kvorum cluster status\" for details");
+                String state = joining.size() == 1
+                        ? " is still joining and is not a member yet"
+                        : " are still joining and are not members yet";
+                console().tell(LayoutText.listed(joining) + state + ". Run \"kvorum cluster status\" for details");
             }
         }
     }
 
     @Command(
             name = "join",
-            description = "Add a node to the cluster. Safe to repeat.",
+            description = "Add a node to the cluster. Adding it again is not an error.",
             exitCodeList = {
                 "0:the node is a member",
                 ExitStatusHelp.REFUSED,
@@ -173,7 +174,7 @@ public final class ClusterCommand {
                 "0:the current members were confirmed, so conditional writes can resume",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
-                "4:the change was rejected, for example because the cluster has too few members or a former voter is"
+                "4:the change was rejected, for example because the cluster has too few members or a former member is"
                         + " still running",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },

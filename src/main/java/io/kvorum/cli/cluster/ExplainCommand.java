@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "explain",
-        description = "Show a key's replicas, what each holds, and whether they agree. Repairs nothing.",
+        description = "Show a key's replicas, what each holds, and whether they agree. Does not trigger a repair.",
         exitCodeList = {
             "0:the report was printed, even if it shows a missing key or a problem with the replicas",
             ExitStatusHelp.REFUSED,

@@ -87,8 +87,14 @@ final class ExplainText {
             lines.add(hint.getString("keeper") + " holds an undelivered write (hint) for " + hint.getString("replica"));
         }
         for (JsonObject silent : objects(answer, "hintsUnknown")) {
-            lines.add(silent.getString("node") + " did not report its hints ("
-                    + silent.getString("reason").replace('_', ' ') + ")");
+            String why =
+                    switch (silent.getString("reason")) {
+                        case "no_answer" -> "it did not respond";
+                        case "not_ready" -> "it is not ready";
+                        case "older_version" -> "it runs an older version";
+                        default -> silent.getString("reason").replace('_', ' ');
+                    };
+            lines.add("Cannot check " + silent.getString("node") + " for undelivered writes (hints): " + why);
         }
         return String.join("\n", lines);
     }
@@ -103,7 +109,7 @@ final class ExplainText {
                             "replica "
                                     + (layout.getJsonArray("replicas").getList().indexOf(node) + 1);
                         case "repeat" -> "skipped: node already seen";
-                        case "same_zone" -> "skipped: its zone has enough replicas";
+                        case "same_zone" -> "skipped: zone already has enough replicas";
                         default -> token.getString("role");
                     };
             table.row(token.getLong("token"), node, token.getString("zone"), role);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "health",
-        description = "Show a node's health. Exits with 0 if it is ready for requests, otherwise 5.",
+        description = "Show a node's health. Exits with status 0 if the node is ready for requests, or 5 if not.",
         exitCodeList = {
             "0:the node is ready for requests",
             ExitStatusHelp.REFUSED,
@@ -65,8 +65,8 @@ public final class HealthCommand extends ClientCommand {
             return Future.failedFuture(failure);
         }
         return client.ready().onSuccess(ready -> console()
-                .tell("Showing readiness only. Health details require "
-                        + (code == FailureCode.TLS_REQUIRED ? "https" : "an account with the monitor permission")));
+                .tell("Showing readiness only, because health details require "
+                        + (code == FailureCode.TLS_REQUIRED ? "HTTPS" : "an account with the monitor permission")));
     }
 
     private static String lines(JsonObject health) {

@@ -27,7 +27,7 @@ public final class CliException extends RuntimeException {
 
     /** The same, with a remedy that is appended as it is. */
     public static CliException incomplete(String what, String remedy) {
-        return withGaps(what + ". Too few replicas responded when it was created", remedy);
+        return withGaps(what + " because too few replicas responded when it was created", remedy);
     }
 
     /** The same for a list that has just been printed. */

@@ -277,13 +277,13 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", backup.toString(), "--overwrite")
                         .succeeded()
                         .out())
-                .isEqualTo("restored 0 keys, skipped 1 expired\n");
+                .isEqualTo("restored 0 keys, skipped 1 expired key\n");
         Path table = file("table", "id,until,value,TTL\nlock:nightly,2020-01-01T00:00:00Z,x,1\nb,, 2,1\n");
         String[] flags = {"--key-column=id", "--expires-column=until", "--ignore-column=TTL", "--spaces=trim"};
         assertThat(kvorum("import", table.toString(), flags[0], flags[1], flags[2], flags[3])
                         .succeeded()
                         .out())
-                .isEqualTo("imported 1 key, skipped 1 expired\n");
+                .isEqualTo("imported 1 key, skipped 1 expired key\n");
         assertThat(exported())
                 .isEqualTo(parsed("{\"key\":\"b\",\"value\":\"2\"}\n{\"key\":\"lock:nightly\",\"value\":\"today\"}"));
     }

@@ -31,8 +31,8 @@ class ExplainCommandTest extends CliTest {
                         "c        stale    -      -        nothing",
                         "a has vector clock {\"a@1\":2} and Paxos promise 5.00000",
                         "a holds an undelivered write (hint) for c",
-                        "b did not report its hints (older version)",
-                        "9      b     x     skipped: its zone has enough replicas",
+                        "Cannot check b for undelivered writes (hints): it runs an older version",
+                        "9      b     x     skipped: zone already has enough replicas",
                         "10     c     y     replica 2",
                         "After the layout change, with n=1 w=1 r=1:");
         assertThat(new JsonObject(
