@@ -159,8 +159,12 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
             Kind kind = known(name);
             json.nextToken();
             Object value = value(source, kind);
+            if (value == null && kind == Kind.NUMBER && json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+                throw invalid(what + " is invalid. The field \"" + name + "\" is out of range for a 64-bit integer"
+                        + JsonSource.where(json));
+            }
             if (value == null && !(nullIsAbsent && json.currentToken() == JsonToken.VALUE_NULL)) {
-                throw wrongType(name, kind, found(json.currentToken(), kind) + JsonSource.where(json));
+                throw wrongType(name, kind, found(json.currentToken()) + JsonSource.where(json));
             }
             if (values.containsKey(name)) {
                 throw invalid(what + " has a duplicate field \"" + name + "\"" + JsonSource.where(json));
@@ -285,13 +289,13 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         return invalid(what + " is invalid. The field \"" + name + "\" must be " + kind.expected + ", got " + found);
     }
 
-    private static String found(JsonToken token, Kind kind) {
+    private static String found(JsonToken token) {
         return switch (token) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
             case VALUE_NULL -> "null";
             case VALUE_STRING -> "a string";
-            case VALUE_NUMBER_INT -> kind == Kind.NUMBER ? "one that does not fit in 64 bits" : "a number";
+            case VALUE_NUMBER_INT -> "a number";
             case VALUE_NUMBER_FLOAT -> "a floating-point number";
             default -> token.asString();
         };

@@ -344,8 +344,9 @@ public final class Node {
     private void requireReachable(Topology known) {
         if (!config.http().listens() && known != null && known.memberIds().size() > 1) {
             throw new IllegalStateException(
-                    "http.port is " + HttpConfig.NO_PORT + " (disabled), but this node is in a cluster with members "
-                            + known.memberIds() + ". Set a port so that the other members can reach it");
+                    "http.port is " + HttpConfig.NO_PORT + " (disabled), but this node belongs to a cluster (members: "
+                            + String.join(", ", known.memberIds())
+                            + "). Set a port so that the other members can reach it");
         }
     }
 

@@ -91,7 +91,7 @@ class EmbeddedKvorumTest {
 
         assertThatThrownBy(() ->
                         await(EmbeddedKvorum.start(vertx, configOf("inside").with(port(-1)))))
-                .hasStackTraceContaining("this node is in a cluster with members [inside, other]")
+                .hasStackTraceContaining("this node belongs to a cluster (members: inside, other)")
                 .hasStackTraceContaining("Set a port");
         await(start(vertx, "inside").stop());
     }

@@ -47,7 +47,7 @@ class JsonShapeTest {
             value = {
                 "{\"number\":1.5} | must be a whole number, got a floating-point number",
                 "{\"number\":\"1\"} | must be a whole number, got a string",
-                "{\"number\":99999999999999999999} | must be a whole number, got one that does not fit in 64 bits",
+                "{\"number\":99999999999999999999} | is out of range for a 64-bit integer",
                 "{\"flag\":1} | must be true or false, got a number",
                 "{\"w\":1.5} | must be a number of replicas, \"one\", \"quorum\" or \"all\"",
                 "{\"w\":true} | must be a number of replicas",

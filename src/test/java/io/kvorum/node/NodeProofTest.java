@@ -207,7 +207,7 @@ class NodeProofTest {
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
             account("node1", null, true);
             eventually(() ->
-                    log.all().toString().contains("Member node1 may be a client posing as a node: a client cert"));
+                    log.all().toString().contains("Member node1 may be a client posing as a node, because the"));
         }
 
         awaitWriteToBoth();

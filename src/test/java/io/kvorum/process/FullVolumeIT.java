@@ -48,7 +48,7 @@ class FullVolumeIT {
             assertThat(node.process().output())
                     .contains("The disk that holds " + data + " is full")
                     .contains("Free some space")
-                    .doesNotContain("cannot be trusted");
+                    .doesNotContain("may be unreliable");
             node.start();
             node.awaitReady();
             assertThat(node.api().get("before").status()).isEqualTo(200);

@@ -45,7 +45,7 @@ class NoDescriptorsIT {
             }
             node.process().terminate();
             node.process().awaitExit();
-            assertThat(node.process().output()).doesNotContain("cannot be trusted", "snapshot at shutdown failed");
+            assertThat(node.process().output()).doesNotContain("may be unreliable", "snapshot at shutdown failed");
         }
     }
 

@@ -51,9 +51,6 @@ public enum Need {
 
     /** The refusal of somebody who is not known. */
     public KvorumException unauthenticated(String why) {
-        return new KvorumException(
-                FailureCode.UNAUTHENTICATED,
-                isForNodesOnly() ? "Node authentication failed. " + why : why,
-                Map.of("right", right));
+        return new KvorumException(FailureCode.UNAUTHENTICATED, why, Map.of("right", right));
     }
 }

@@ -85,7 +85,7 @@ public final class ClusterRoutes {
     private Future<Answer> join(Exchange exchange, Member member) {
         Caller caller = exchange.caller();
         if (caller.kind() == Caller.Kind.NODE && !caller.name().equals(member.id())) {
-            throw caller.lacks(Rights.ADMIN, ", so it can add only itself to the cluster");
+            throw caller.lacks(Rights.ADMIN, ", so it cannot add other nodes to the cluster");
         }
         return change(
                 exchange,

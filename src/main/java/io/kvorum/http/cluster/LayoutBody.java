@@ -46,8 +46,7 @@ final class LayoutBody {
                 (Boolean) fields.get("zones"),
                 members(fields));
         if (described(request).isEmpty()) {
-            throw invalid(
-                    "The body specifies no change; expected at least one of the fields n, w, r, zones and members");
+            throw invalid("No changes were requested. Set at least one of these fields: n, w, r, zones, members");
         }
         return new SetLayout(request, fields.flag("dryRun"));
     }

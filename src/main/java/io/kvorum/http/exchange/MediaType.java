@@ -77,10 +77,9 @@ public record MediaType(String name, String charset) {
         }
         boolean plain = end == parameters.length() && charsets < 2;
         if (!plain && (name.equals(JSON_NAME) || name.equals(NDJSON_NAME))) {
+            String fault = charsets < 2 ? " has malformed parameters" : " specifies more than one charset";
             throw new KvorumException(
-                    FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "Content-Type " + name + " has malformed parameters or more than one charset: \"" + parameters
-                            + "\"");
+                    FailureCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type " + name + fault + ": \"" + parameters + "\"");
         }
         return charset;
     }

@@ -100,10 +100,7 @@ public final class Guard {
                 : null;
         if (account != null) {
             if (isForNodesOnly && objection != null) {
-                throw new KvorumException(
-                        FailureCode.FORBIDDEN,
-                        "Only nodes may call this endpoint. " + objection,
-                        Map.of("right", need.right()));
+                throw new KvorumException(FailureCode.FORBIDDEN, objection, Map.of("right", need.right()));
             }
             return account;
         }
@@ -143,7 +140,7 @@ public final class Guard {
                 ? "No node certificate was presented. Give all nodes the same access.clusterSecretFile,"
                         + " or use certificates from the cluster's CA. Each certificate must allow serverAuth"
                         + " and clientAuth, and have the node id as its common name"
-                : "Configure both nodes with the same access.clusterSecretFile,"
+                : "No node credentials were presented. Configure both nodes with the same access.clusterSecretFile,"
                         + " or with TLS and the same tls.authoritiesFile";
     }
 

@@ -32,7 +32,7 @@ final class Members {
         if (named != null && !named.equals(id)) {
             throw new KvorumException(
                     FailureCode.FORBIDDEN,
-                    "The sender's node id does not match its certificate, which was issued to " + id + "."
+                    "The calling node's id does not match its certificate, which was issued to " + id + "."
                             + " Use a certificate with node.id as its common name,"
                             + " or give all nodes the same access.clusterSecretFile",
                     Map.of("right", Need.OF_MEMBERS));
@@ -46,7 +46,7 @@ final class Members {
             if (need == Need.ADMIN_OR_NEWCOMER || !handovers.goesOn(id)) {
                 throw new KvorumException(
                         FailureCode.FORBIDDEN,
-                        "Node " + id + " was removed from the cluster. Stop it, or add it back with"
+                        "Node " + id + " was removed from the cluster. Stop that node, or add it back with"
                                 + " \"kvorum cluster join " + id + " HOST:PORT\"",
                         Map.of("right", need.right()));
             }

@@ -72,7 +72,8 @@ final class NodeProof {
             return isListed(id, connection, known)
                     ? takenAlthoughAccount(id, known)
                     : Optional.of("The certificate " + certified.subject() + " belongs to a current or former"
-                            + " client account. To join, use a different node id and a matching certificate");
+                            + " client account, so a node cannot use it. To join, use a different node id and a"
+                            + " matching certificate");
         }
         if (!certified.hasHosts() && !isListed(id, connection, known)) {
             return because(certified, "It needs a host name or IP address as a subject alternative name");
@@ -97,8 +98,9 @@ final class NodeProof {
     private Optional<String> takenAlthoughAccount(String id, Topology known) {
         if (known.isMember(id) && warnedOf.add(id)) {
             LOG.warn(
-                    "Member {} may be a client posing as a node: a client certificate has the same name."
-                            + " If it is not one of your nodes, run \"kvorum cluster leave {}\"",
+                    "Member {} may be a client posing as a node, because the common name in its certificate also"
+                            + " belongs to a current or former client account."
+                            + " If this member is not one of your nodes, run \"kvorum cluster leave {}\"",
                     id,
                     id);
         }

@@ -184,7 +184,7 @@ public final class InternalRoutes {
         if (members.hasApplied(self) && !members.isReplica(self)) {
             KvorumException refusal = new KvorumException(
                     FailureCode.UNAVAILABLE,
-                    "Node " + self + " cannot accept records until a layout change makes it a replica");
+                    "Node " + self + " cannot accept records because it is not yet a member of the cluster");
             return Future.succeededFuture(
                     records.results(Collections.nCopies(records.good().size(), refusal)));
         }

@@ -220,8 +220,8 @@ public final class PeerGate {
         requireLevel(exchange, own.requiredOfNewcomers(members.memberIds()));
     }
 
-    private static KvorumException notReady() {
-        return new KvorumException(FailureCode.NOT_READY, "The contacted node is still starting or joining a cluster");
+    private KvorumException notReady() {
+        return new KvorumException(FailureCode.NOT_READY, "Node " + node + " is still starting or joining a cluster");
     }
 
     /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */
@@ -334,7 +334,8 @@ public final class PeerGate {
                 + ". quorum.n and cluster.vnodes must be the same on all nodes. "
                 + (alone
                         ? "The cluster has only one member so far, so you can restart " + node + " with \""
-                                + flags(theirs) + "\". Keep these flags on every start. Then restart " + caller
+                                + flags(theirs) + "\" and then restart " + caller
+                                + ". Use the same flags whenever you start " + node
                         : isNew
                                 ? "Restart " + caller + " with \"" + flags(placement) + "\""
                                 : "Reconfigure and restart the node that differs from the rest of the cluster");
@@ -357,8 +358,8 @@ public final class PeerGate {
             throw new KvorumException(
                     FailureCode.WRONG_NODE,
                     "A request for " + receiver + " reached " + node
-                            + " instead. The sender has an outdated address and should learn the new one automatically. If this persists,"
-                            + " correct cluster.peers on the sender",
+                            + " instead, because the calling node used an outdated address. It should learn the new"
+                            + " address automatically. If this persists, correct cluster.peers on the calling node",
                     Map.of("node", node));
         }
     }
@@ -370,8 +371,7 @@ public final class PeerGate {
     /** @throws KvorumException DEADLINE_EXPIRED when nobody waits for the answer any more */
     static void requireTime(Exchange exchange, long deadlineNanos) {
         if (exchange.remainingMillis(deadlineNanos) <= 0) {
-            throw new KvorumException(
-                    FailureCode.DEADLINE_EXPIRED, "The sender's request timed out before processing began");
+            throw new KvorumException(FailureCode.DEADLINE_EXPIRED, "The request timed out before processing began");
         }
     }
 

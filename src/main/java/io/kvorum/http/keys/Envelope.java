@@ -53,14 +53,14 @@ enum Envelope {
             case ASSUMED ->
                 new KvorumException(
                         FailureCode.INVALID_REQUEST,
-                        refusal.getMessage() + ". A body without a Content-Type must be JSON; send " + AS_IT_IS,
+                        refusal.getMessage() + ". A body without a Content-Type is parsed as JSON; send " + AS_IT_IS,
                         refusal.facts());
             case FORM ->
                 new KvorumException(
                         FailureCode.UNSUPPORTED_MEDIA_TYPE,
                         refusal.getMessage() + ". A body sent as " + MediaType.FORM_NAME
-                                + " (curl -d) must be JSON. Use Content-Type: application/json for JSON, or "
-                                + AS_IT_IS);
+                                + " (curl -d) is parsed as JSON. Send valid JSON with Content-Type: application/json,"
+                                + " or use " + AS_IT_IS);
             default -> refusal;
         };
     }

@@ -153,7 +153,7 @@ public final class BodyReader implements UploadWatch.Upload {
                 FailureCode.INVALID_REQUEST,
                 failure instanceof HttpClosedException
                         ? "The client disconnected before sending the complete body"
-                        : "The body is not valid HTTP: " + failure.getMessage());
+                        : "Cannot read the request body (" + failure.getMessage() + ")");
     }
 
     /** Lets the rest of a body pass unread; hangs up on a sender that does not stop. */

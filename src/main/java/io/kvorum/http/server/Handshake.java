@@ -61,7 +61,7 @@ final class Handshake extends ChannelDuplexHandler {
                 from,
                 () -> refuse(
                         TlsPort.Refusal.CROWDED,
-                        "too many concurrent handshakes; dropped one from the busiest client address"));
+                        "too many concurrent handshakes; this one was dropped because its IP address had the most pending"));
         alarm = scheduler.after(
                 PATIENCE_MILLIS,
                 () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));
@@ -153,7 +153,7 @@ final class Handshake extends ChannelDuplexHandler {
         }
         if (HandshakeFailures.isUnencryptedAlert(failure)) {
             return "the client aborted the handshake, probably because it does not trust this node's certificate "
-                    + credentials.get().describeOwn() + ". The client's alert could not be decrypted: " + reason;
+                    + credentials.get().describeOwn();
         }
         return HandshakeFailures.isCertificateAlert(failure)
                 ? "the client rejected this node's certificate "

@@ -61,8 +61,8 @@ public final class ReservedConnections {
         if (audience.isBounded()) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Too many connections (the limit is " + limit
-                            + ", see limits.connections). The remaining connection slots are reserved for other"
+                    "The node has reached its limit of " + limit
+                            + " connections (limits.connections). Additional connections are accepted only from other"
                             + " nodes and health probes",
                     Map.of("limit", limit));
         }

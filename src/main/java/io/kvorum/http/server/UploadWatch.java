@@ -82,8 +82,8 @@ public final class UploadWatch {
         if (watched.isTooSlow()) {
             watched.upload.giveUp(
                     FailureCode.REQUEST_TIMEOUT,
-                    "The request body arrived too slowly. Uploads must not stall for more than " + patienceMillis
-                            + " ms and must average at least " + LEAST_BYTES_A_SECOND + " bytes per second");
+                    "The upload was aborted because it stalled for more than " + patienceMillis
+                            + " ms or averaged less than " + LEAST_BYTES_A_SECOND + " bytes per second");
         } else if (watched.looks > 1 && stopping.getAsBoolean()) {
             watched.upload.giveUp(
                     FailureCode.NOT_READY, "The node began shutting down before the request body was complete");

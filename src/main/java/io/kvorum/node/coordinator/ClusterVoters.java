@@ -119,8 +119,8 @@ final class ClusterVoters implements RoundPorts {
 
     @Override
     public Future<Void> discardReservedKeys() {
-        LOG.info("This node is no longer a voter for conditional writes and is removing its copies of"
-                + " conditionally written keys. The current voters still have them");
+        LOG.info("This node no longer votes on conditional writes, so it is removing its copies of"
+                + " conditionally written keys. The current voting nodes still have those keys");
         return storage.discardReservedKeys();
     }
 
@@ -155,8 +155,8 @@ final class ClusterVoters implements RoundPorts {
     @Override
     public void changed(VoterLists lists) {
         LOG.info(
-                "The nodes that vote on conditional writes are now {}",
-                lists.inForce().ids());
+                "Updated the list of nodes that vote on conditional writes: {}",
+                String.join(", ", lists.inForce().ids()));
     }
 
     @Override

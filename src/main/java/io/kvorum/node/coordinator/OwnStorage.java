@@ -145,7 +145,8 @@ public final class OwnStorage implements RepairStorage {
     private static Future<Void> ofAppended(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof KvorumException known && known.code() == FailureCode.NOT_READY
-                        ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, "A replica stopped during the write")
+                        ? new KvorumException(
+                                FailureCode.OUTCOME_UNKNOWN, "A replica shut down before acknowledging the write")
                         : failure);
     }
 

@@ -170,7 +170,11 @@ public final class StatusService {
         return switch (code) {
             case NO_SUCH_ROUTE ->
                 new MemberStatus(
-                        member, share, MemberStatus.OLDER_VERSION, "Node version is too old to report a status", null);
+                        member,
+                        share,
+                        MemberStatus.OLDER_VERSION,
+                        "The node runs an older version that does not report its status",
+                        null);
             case NOT_READY -> new MemberStatus(member, share, NodeStatus.STARTING, failure.getMessage(), null);
             default -> new MemberStatus(member, share, MemberStatus.DOWN, failure.getMessage(), null);
         };

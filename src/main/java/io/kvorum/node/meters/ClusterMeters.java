@@ -56,7 +56,7 @@ public final class ClusterMeters {
                         "kvorum.move.pending",
                         membership,
                         held -> held.topology().isNode(self) && isChanging(held.topology()) ? 1 : 0)
-                .description("1 while a layout change is waiting or running")
+                .description("1 while a layout change is pending or in progress")
                 .register(registry);
         Gauge.builder("kvorum.nodes.joining", membership, held -> held.topology()
                         .joining()
@@ -74,7 +74,7 @@ public final class ClusterMeters {
     /** Shows whether conditional writes wait for voters. */
     public static void register(MeterRegistry registry, VoterWatch voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
-                .description("1 while a Paxos voter change is pending or this node is catching up before it can vote")
+                .description("1 while the Paxos voters are changing or this node is catching up before it can vote")
                 .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Paxos requests rejected because this node was not ready to vote")
@@ -126,15 +126,15 @@ public final class ClusterMeters {
         private List<Gauge> show(String id) {
             return List.of(
                     Gauge.builder("kvorum.peer.reachable", () -> peers.reachable(id) ? 1 : 0)
-                            .description("1 when the last call to the peer succeeded")
+                            .description("1 if the last call to this peer succeeded")
                             .tag("node", id)
                             .register(registry),
                     Gauge.builder("kvorum.redelivery.waiting", () -> redelivery.waiting(id))
-                            .description("Hints waiting in memory for delivery to the peer")
+                            .description("Hints waiting in memory for delivery to this peer")
                             .tag("node", id)
                             .register(registry),
                     Gauge.builder("kvorum.antientropy.due", () -> antiEntropy.isDue(id) ? 1 : 0)
-                            .description("1 while anti-entropy with the peer is pending")
+                            .description("1 while an anti-entropy repair with this peer is due")
                             .tag("node", id)
                             .register(registry));
         }

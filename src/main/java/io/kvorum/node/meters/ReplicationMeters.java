@@ -1,5 +1,6 @@
 package io.kvorum.node.meters;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.replication.ReplicationListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -137,7 +138,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void comparing(Set<String> nodes) {
-        LOG.info("Starting anti-entropy to repair any missed writes on {}", String.join(", ", nodes));
+        LOG.info("Starting anti-entropy to repair any missed writes on {}", NodeNames.listed(nodes));
     }
 
     @Override
@@ -147,7 +148,7 @@ public final class ReplicationMeters implements ReplicationListener {
         } else {
             LOG.info(
                     "Finished anti-entropy with {}. Records compared individually: {}, repaired: {}",
-                    String.join(", ", nodes),
+                    NodeNames.listed(nodes),
                     records,
                     repaired);
         }
@@ -179,10 +180,10 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
         } else {
             LOG.info(
-                    "Removed {} tombstones older than tombstones.keepSeconds. Waiting for confirmation from {}"
-                            + " before removing more",
+                    "Removed {} tombstones older than tombstones.keepSeconds. Waiting for {} to respond"
+                            + " before removing the rest",
                     count,
-                    String.join(", ", silent));
+                    NodeNames.listed(silent));
         }
     }
 
@@ -196,7 +197,7 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.warn(
                     "Waiting for {} to report which keys were deleted while this node was offline."
                             + " Make sure that every member is running and has free space",
-                    String.join(", ", awaited));
+                    NodeNames.listed(awaited));
         }
     }
 }

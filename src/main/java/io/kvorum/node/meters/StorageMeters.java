@@ -155,7 +155,7 @@ public final class StorageMeters implements StorageListener {
         } else if (cause instanceof DamagedTableException) {
             LOG.error("This node is stopping. {}", cause.getMessage(), cause);
         } else if (cause instanceof IOException) {
-            LOG.error("This node is stopping because its disk cannot be trusted after an I/O error", cause);
+            LOG.error("This node is stopping because of an I/O error. Its disk may be unreliable", cause);
         } else {
             LOG.error(
                     "The storage engine failed; this node is stopping."

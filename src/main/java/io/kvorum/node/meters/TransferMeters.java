@@ -24,7 +24,7 @@ public final class TransferMeters implements TransferListener {
                 .description("Records received in key range transfers after a membership change")
                 .register(registry);
         losses = Counter.builder("kvorum.data.losses")
-                .description("Times this node detected that it had lost data")
+                .description("Number of times this node detected that it had lost data")
                 .register(registry);
         Gauge.builder("kvorum.transfer.pending", view, shown -> shown.isTransferring() ? 1 : 0)
                 .description("1 while this node is joining, taking part in a layout change, or not yet able to serve"
@@ -36,17 +36,17 @@ public final class TransferMeters implements TransferListener {
     public void behind(Life remembered) {
         losses.increment();
         LOG.warn(
-                "This node has lost data: its disk was replaced, rolled back or corrupted."
-                        + " It will copy its keys from the other replicas automatically."
-                        + " It will not serve reads of those keys until the copy is complete. Diagnostic id: {}",
+                "This node has lost data because its disk was replaced, rolled back or corrupted."
+                        + " The node will automatically copy its keys from the other replicas,"
+                        + " and will not serve reads of those keys until the copy is complete (diagnostic id {})",
                 remembered);
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         LOG.info(
-                "Copying {}% of the key space to this node (membership epoch {}). Data is needed from at least {} of these nodes: {}",
-                String.format(Locale.ROOT, "%.1f", 100 * share), topology.epoch(), needed, String.join(", ", sources));
+                "Copying {}% of the key space to this node from at least {} of the following nodes: {} (membership epoch {})",
+                String.format(Locale.ROOT, "%.1f", 100 * share), needed, String.join(", ", sources), topology.epoch());
     }
 
     @Override
@@ -69,7 +69,7 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void finished(Topology topology, long count) {
         LOG.info(
-                "Transfer complete: this node has all its key ranges (membership epoch {}, {} records received)",
+                "Transfer complete: this node now has the data for all its key ranges (membership epoch {}, {} records received)",
                 topology.epoch(),
                 count);
     }
@@ -77,8 +77,8 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "The data transfer finished, but its completion could not be saved. {}."
-                        + " The transfer will run again if the node restarts",
+                "The data transfer finished, but could not be marked as complete, so it will run again if the node"
+                        + " restarts. {}",
                 failure.getMessage());
     }
 }

@@ -205,8 +205,9 @@ public final class NodeOptions {
         long room = Math.max(LEAST_TABLE_BYTES, spareBytes(heap, machine));
         if (!machine.equals(MachineMemory.NONE) && bytes > room) {
             LOG.warn(
-                    "The node may run out of memory and be killed. storage.cacheBytes is {} MiB, but only {} MiB of the"
-                            + " machine's {} MiB is available. Reduce storage.cacheBytes or the heap size (-Xmx)",
+                    "The node may run out of memory and be killed, because storage.cacheBytes is {} MiB but only"
+                            + " {} MiB is left for the cache (total memory: {} MiB)."
+                            + " Reduce storage.cacheBytes or the heap size (-Xmx)",
                     bytes >> 20,
                     room >> 20,
                     machine.bytes() >> 20);

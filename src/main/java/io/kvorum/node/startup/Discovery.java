@@ -154,8 +154,7 @@ public final class Discovery {
     public void stop() {
         stopped = true;
         if (!unhurried.future().isComplete()) {
-            found.tryFail(
-                    new KvorumException(FailureCode.NOT_READY, "The node was stopped while looking for its cluster"));
+            found.tryFail(new KvorumException(FailureCode.NOT_READY, "The node was stopped during cluster discovery"));
         }
     }
 

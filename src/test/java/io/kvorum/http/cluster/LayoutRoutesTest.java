@@ -82,8 +82,8 @@ class LayoutRoutesTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"dryRun\":true} | specifies no change",
-                "{\"members\":null} | specifies no change",
+                "{\"dryRun\":true} | No changes were requested",
+                "{\"members\":null} | No changes were requested",
                 "{\"n\":65} | between 1 and 64, got 65",
                 "{\"n\":4294967299} | between 1 and 64, got 4294967299",
                 "{\"w\":0} | between 1 and 64, got 0",
