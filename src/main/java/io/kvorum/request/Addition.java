@@ -58,8 +58,8 @@ public record Addition(long amount, long min, long max) {
         if (found.isEmpty()) {
             return new KvorumException(
                     FailureCode.NOT_A_NUMBER,
-                    "The stored value is not a 64-bit integer such as 42 or -7, so nothing was added. Store an integer,"
-                            + " or delete the key to start counting from 0");
+                    "Cannot add to the stored value because it is not a 64-bit integer. Store an integer such as 42"
+                            + " or -7, or delete the key to start counting from 0");
         }
         long number = found.getAsLong();
         Map<String, Object> facts =
@@ -78,7 +78,7 @@ public record Addition(long amount, long min, long max) {
             String expires = ExpiryText.moment(value.expiresMillis());
             facts.put("expires", expires);
             facts.put(RETRY_AFTER, Math.max(1, (value.expiresMillis() - nowMillis + 999) / 1_000));
-            detail += "; the key expires at " + expires;
+            detail += ". The counter expires at " + expires;
         }
         return new KvorumException(FailureCode.PRECONDITION_FAILED, detail, facts);
     }

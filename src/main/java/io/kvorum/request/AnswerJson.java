@@ -182,8 +182,9 @@ public final class AnswerJson {
         }
         return new KvorumException(
                 FailureCode.PRECONDITION_FAILED,
-                (value == null ? "The key has no value" : "The key's current ETag is " + ETags.of(value))
-                        + ", so the condition failed and nothing was written; read the key again before you retry",
+                "The condition failed: "
+                        + (value == null ? "the key has no value" : "the key's current ETag is " + ETags.of(value))
+                        + ". Nothing was written. Read the key again before retrying",
                 facts);
     }
 

@@ -36,13 +36,14 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         Window window = options.get(RequestFields.WINDOW);
         if (id == null) {
             if (done != null || first || window != null) {
-                throw invalid("\"done\", \"first\" and \"window\" require \"id\"; add \"id\", or remove these fields");
+                throw invalid("The options \"done\", \"first\" and \"window\" can only be used with \"id\"."
+                        + " Add \"id\", or remove them");
             }
             return null;
         }
         if (done != null && done.compareTo(id.birth()) >= 0) {
-            throw invalid("\"done\" (" + done.millis() + ") must be earlier than the timestamp in \"id\" ("
-                    + id.birth().millis() + "), because it declares all writes up to that time finished");
+            throw invalid("\"done\" must be earlier than the timestamp in \"id\" ("
+                    + id.birth().millis() + "), got " + done.millis());
         }
         if (window != null && window.from().compareTo(id.birth()) < 0) {
             throw invalid("\"window\" must start at or after the timestamp in \"id\" ("

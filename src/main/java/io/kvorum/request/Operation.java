@@ -11,7 +11,7 @@ public enum Operation {
     GET("{\"key\": \"…\"}", null),
     PUT(
             "{\"key\": \"…\", \"value\": \"…\"}",
-            "{\"value\": \"text or any other JSON\"} or {\"valueBase64\": \"…\"}, each with an optional \"context\""),
+            "{\"value\": \"text or any other JSON\"} or {\"valueBase64\": \"…\"}, optionally with a \"context\" field"),
     DELETE("{\"key\": \"…\"}", "{\"context\": \"…\"}"),
     /** Changes only when the value ends, or adds to it. */
     PATCH("{\"key\": \"…\", \"ttl\": \"10m\"}", "{\"ttl\": \"10m\"}"),

@@ -115,7 +115,7 @@ public final class RequestFields {
             Set.of(GET, PUT, DELETE, PATCH),
             Set.of(HEADER, FORWARD),
             Level.CONDITIONAL_WRITES,
-            "a write fails if the current ETag is listed. With `wait`, a read waits for a different ETag");
+            "a write fails if the current ETag matches. With `wait`, a read blocks until the ETag changes");
 
     public static final RequestField<Expiry> TTL = new RequestField<>(
             "ttl",
@@ -193,7 +193,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "marks this key's writes up to this time as finished. Never retry those writes");
+            "retry cutoff. Writes to this key with IDs up to this time must never be retried");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",

@@ -95,7 +95,7 @@ public final class RequestRules {
         if (bytes < 1 || bytes > keyBytes) {
             throw new KvorumException(
                     FailureCode.INVALID_KEY,
-                    "A key must be between 1 and " + keyBytes + " bytes of UTF-8, got " + bytes,
+                    "A key must be between 1 and " + keyBytes + " bytes of UTF-8, got " + bytes + " bytes",
                     Map.of("limit", keyBytes));
         }
     }
@@ -127,7 +127,8 @@ public final class RequestRules {
             throw invalid(
                     isPlain
                             ? "\"value\" has an unpaired surrogate, which UTF-8 cannot encode; send binary data as \"valueBase64\""
-                            : "\"valueBase64\" is not valid base64 (RFC 4648, section 4). " + e.getMessage());
+                            : "\"valueBase64\" is not valid base64 (" + e.getMessage()
+                                    + "). Use the standard encoding from RFC 4648, section 4");
         }
     }
 

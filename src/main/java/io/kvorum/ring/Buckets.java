@@ -31,7 +31,7 @@ public final class Buckets {
             long next = firsts[range] + (ranges.end(range) - 1) / width - ranges.start(range) / width + 1;
             if (next > MAX_COUNT) {
                 throw new IllegalArgumentException(
-                        "the key ranges span more than " + MAX_COUNT + " buckets; use a larger width");
+                        "the key ranges span more than " + MAX_COUNT + " buckets; increase the bucket width");
             }
             firsts[range + 1] = (int) next;
         }

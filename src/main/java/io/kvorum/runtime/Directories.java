@@ -70,8 +70,8 @@ final class Directories {
             throw new StorageException(
                     Kind.IO,
                     new DiskErrors().isUnsupported(e)
-                            ? "The file system of " + directory + " (" + type(directory) + ") cannot sync directories ("
-                                    + e.getMessage()
+                            ? directory + " is on a file system (" + type(directory)
+                                    + ") that cannot sync directories (" + e.getMessage()
                                     + "), so acknowledged writes could be lost in a power failure. Move the data"
                                     + " directory to another file system, such as ext4 or XFS"
                             : "The directory " + directory + " cannot be synced (" + e.getMessage()

@@ -46,7 +46,7 @@ public final class FileWatch {
     public void add(List<NamedFile> files, Consumer<List<String>> take) {
         for (NamedFile file : files) {
             if (file.isPipe()) {
-                LOG.info("{} is a pipe; waiting for input. To reload it later, write to the pipe again", file.name());
+                LOG.info("{} is a pipe; waiting for input. To update it later, write to the pipe again", file.name());
                 pipe(file).awaitFirst();
             }
         }
@@ -112,7 +112,7 @@ public final class FileWatch {
                 executor.execute(this::look);
             } else if (before == PATIENT_LOOKS) {
                 report("Timed out reading "
-                        + String.join(", ", files.stream().map(NamedFile::name).toList())
+                        + String.join(" or ", files.stream().map(NamedFile::name).toList())
                         + ". Check the file system");
             }
         }

@@ -71,8 +71,8 @@ public record NamedFile(String name, Path path, boolean isSecret) {
         }
         return isSecret
                 ? new IllegalArgumentException(name
-                        + " does not name an existing file. Specify the path of a file, not the secret itself (the"
-                        + " value is not shown, in case it is a secret)")
+                        + " does not name an existing file (the value is hidden in case it is a secret)."
+                        + " Specify the path to a file that contains the secret, not the secret itself")
                 : unusable("there is no such file");
     }
 

@@ -43,7 +43,7 @@ final class RocksLibrary {
         if (!hasNativeCode()) {
             return "This RocksDB jar has no native code for " + System.getProperty("os.name") + " on "
                     + System.getProperty("os.arch")
-                    + " with this system's C library. Use the all-platform jar instead: " + ARTIFACT
+                    + ", or was built for a different C library. Use the all-platform jar instead: " + ARTIFACT
                     + " without a classifier";
         }
         return "RocksDB's native library cannot be loaded (" + failure + "). "

@@ -228,13 +228,13 @@ final class RocksTable implements Table {
 
     private static NotOpenedException noDescriptor(Throwable cause) {
         return new NotOpenedException(
-                "The disk engine has run out of file descriptors. Try again, or increase the open file limit"
-                        + " (ulimit -n)",
+                "The disk engine has run out of file descriptors. Try again. If this persists, increase the open"
+                        + " file limit (ulimit -n)",
                 cause);
     }
 
     private static DiskFullException noRoom(Throwable cause) {
-        return new DiskFullException("RocksDB does not have enough disk space. Free up some space", cause);
+        return new DiskFullException("RocksDB cannot write until disk space is freed", cause);
     }
 
     @Override

@@ -114,7 +114,7 @@ public final class RocksTables implements Tables, AutoCloseable {
     private static void requireManifest(Path folder) throws IOException {
         Path current = folder.resolve("CURRENT");
         if (Files.notExists(current)) {
-            throw new DamagedTableException("this RocksDB database is missing or has no CURRENT file", null);
+            throw new DamagedTableException("its directory or RocksDB's CURRENT file is missing", null);
         }
         String manifest = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
         if (!manifest.matches("MANIFEST-[0-9]+") || Files.notExists(folder.resolve(manifest))) {

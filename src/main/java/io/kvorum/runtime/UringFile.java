@@ -191,7 +191,7 @@ final class UringFile implements IoUringIoHandle {
 
     private void refuse(String why) {
         state = State.REFUSED;
-        LOG.warn("Not using io_uring for {}, falling back to blocking I/O: {}", path.getFileName(), why);
+        LOG.warn("Not using io_uring for {} because {}. Falling back to blocking I/O", path.getFileName(), why);
     }
 
     /** Gives the file up, when what is under way is over. Callable from any thread, also by the loop when it ends. */

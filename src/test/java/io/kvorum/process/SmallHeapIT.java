@@ -52,7 +52,7 @@ class SmallHeapIT {
         }
         try (KvorumProcess node = start("-Xmx64m")) {
             assertThat(node.awaitExit()).as(node.output()).isEqualTo(3);
-            assertThat(node.output()).contains("raise the node's container memory limit");
+            assertThat(node.output()).containsIgnoringCase("increase the container memory limit");
         }
     }
 

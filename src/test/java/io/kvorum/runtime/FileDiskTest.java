@@ -172,7 +172,7 @@ class FileDiskTest extends DiskContract {
         assertThatThrownBy(() -> Directories.open(Path.of("/proc")))
                 .isInstanceOfSatisfying(
                         StorageException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IO))
-                .hasMessageContaining("The file system of /proc (proc) cannot sync directories")
+                .hasMessageContaining("/proc is on a file system (proc) that cannot sync directories")
                 .hasMessageContaining("Move the data directory to another file system");
     }
 

@@ -118,7 +118,7 @@ public final class OldRecords {
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The replica rejected the write because the node that sent it is no longer a member and may have"
+                    "The write was rejected because it came from a node that is no longer a member and may have"
                             + " stale data. Send the request to a current member");
         }
         return engine.merge(record);

@@ -36,8 +36,9 @@ public final class ZoneWarnings {
         }
         List<String> holdingQuorum = holdingQuorum(ring, placed);
         if (!holdingQuorum.isEmpty()) {
-            warnings.add("Some keys have a majority of their replicas in one zone: " + String.join(", ", holdingQuorum)
-                    + ". Requests for these keys will fail if that zone goes down. Add nodes in another zone.");
+            warnings.add("Some keys have a majority of their replicas in a single zone ("
+                    + String.join(" or ", holdingQuorum)
+                    + "). Requests for these keys will fail if that zone goes down. Add nodes in another zone.");
         }
         List<String> holdingVoters =
                 holding(ring.nodes(), placed, (ring.nodes().size() + 1) / 2).toList();

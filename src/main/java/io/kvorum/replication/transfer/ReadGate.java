@@ -92,8 +92,8 @@ public final class ReadGate {
         return refusesWrites
                 ? new KvorumException(
                         FailureCode.NOT_READY,
-                        "Node " + self + " started with outdated data and is still checking for missed deletes."
-                                + " Use another node")
+                        "Node " + self + " started with outdated data and is still checking for keys that were"
+                                + " deleted while it was offline. Use another node")
                 : null;
     }
 

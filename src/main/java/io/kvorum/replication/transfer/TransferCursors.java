@@ -36,7 +36,7 @@ public record TransferCursors(String incarnation, TransferPage.State state) {
     public static KvorumException outdated() {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                "The source node has restarted or its key ranges have changed since the transfer began. The transfer will start over");
+                "The source node restarted or its key ranges changed, so the transfer must start over");
     }
 
     private String prefix() {

@@ -174,7 +174,7 @@ final class TransferRun {
                     new IllegalStateException("Expected " + page.total() + " records, but received " + pull.count));
         } else if (page.state() == TransferPage.State.RECEIVING) {
             pull.receiving = true;
-            failed(pull, new IllegalStateException("The source node is still receiving its own key ranges"));
+            failed(pull, new IllegalStateException("The source node is itself still receiving data"));
         } else {
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;

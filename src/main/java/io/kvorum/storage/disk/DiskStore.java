@@ -395,8 +395,8 @@ public final class DiskStore implements Store {
     /** Rewrites the index rows of the next records. The cursor is in the same batch, so a restart resumes there. */
     public void upgradeSlice() throws IOException {
         if (!isUpgrading()) {
-            String index = upgradeCursor == null ? "an old-format index, but" : "a fully upgraded index, so";
-            throw new IllegalStateException(Tables.name(number) + " has " + index + " no index upgrade is in progress");
+            String why = upgradeCursor == null ? "the upgrade has not been started" : "it is already up to date";
+            throw new IllegalStateException("Cannot upgrade the index of " + Tables.name(number) + ": " + why);
         }
         List<Table.Row> batch = new ArrayList<>();
         byte[] next = new Slice(table).selected(Selection.ALL, upgradeCursor, (key, line) -> {

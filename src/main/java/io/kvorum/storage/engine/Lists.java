@@ -45,7 +45,7 @@ final class Lists {
         if (waiting.size() == MOST_WAITING) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "A replica is busy with " + MOST_WAITING + " queued list requests. Try again later");
+                    "A replica already has " + MOST_WAITING + " list requests queued. Try again later");
         }
         waiting.add(new Waiting(list, done));
         if (waiting.size() == 1) {

@@ -42,8 +42,8 @@ final class Minter {
         long counterSeen = seen.get(actor);
         if (counterSeen > counter) {
             renew();
-            notices.accept("This node has no record of one of its own writes, which other nodes still have."
-                    + " Its data directory may have been restored from a copy. No action is needed");
+            notices.accept("Other nodes have seen a write from this node that is missing from its data directory."
+                    + " The directory may have been restored from an older copy. No action is needed");
         }
     }
 

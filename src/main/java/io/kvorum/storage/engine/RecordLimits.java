@@ -74,8 +74,8 @@ final class RecordLimits {
         if (needed > level) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
-                    "Node " + settings.nodeId() + " cannot store this record until it has confirmed that all members"
-                            + " are upgraded. Try again later");
+                    "Node " + settings.nodeId() + " cannot accept this write until it has confirmed that all members"
+                            + " have been upgraded. Try again later");
         }
     }
 
@@ -100,7 +100,7 @@ final class RecordLimits {
     static KvorumException belowFloor(long floorMillis) {
         return new KvorumException(
                 FailureCode.KEY_RESERVED,
-                "This replica rejected the write because it is so old that it could resurrect a deleted key."
+                "The write was rejected because its timestamp is too old and it could resurrect a deleted key."
                         + " Writes with timestamps at or before " + floorMillis + " must be conditional");
     }
 
@@ -144,7 +144,7 @@ final class RecordLimits {
             return;
         }
         String remedy = taken < limit
-                ? "Try again after the next snapshot, which will free " + heldBack + " bytes held by removed records"
+                ? "Try again after the next snapshot, which will reclaim " + heldBack + " bytes of memory"
                 : "Give the node more memory, delete keys, or restart the node with storage.engine=disk."
                         + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
@@ -200,7 +200,8 @@ final class RecordLimits {
         if (record.line().length > WalFormat.MAX_LINE) {
             throw new KvorumException(
                     FailureCode.TOO_LARGE,
-                    "The record would be " + record.line().length + " bytes with all its siblings, but the limit is "
+                    "This write would grow the key's data to " + record.line().length
+                            + " bytes, including any conflicting values, but the limit is "
                             + WalFormat.MAX_LINE + " bytes");
         }
     }

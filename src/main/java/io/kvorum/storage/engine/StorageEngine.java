@@ -306,9 +306,9 @@ public final class StorageEngine {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". To purge " + tombstones()
+                    e.getMessage() + ". The space used by " + tombstones()
                             + (tombstones() == 1 ? " deleted key" : " deleted keys")
-                            + ", start or remove the "
+                            + " cannot be reclaimed until you start or remove the "
                             + (downMembers.size() == 1 ? "node that is down: " : "nodes that are down: ")
                             + String.join(", ", downMembers),
                     e.facts());

@@ -40,7 +40,7 @@ final class UrgentSnapshots {
     private void failed(Throwable cause) {
         listener.snapshotFailed();
         listener.notice("The snapshot failed and will be retried. Until a snapshot succeeds, the node cannot trim the"
-                + " write-ahead log or reuse the memory of removed records. Cause: " + cause.getMessage());
+                + " write-ahead log or reclaim memory from deleted keys. Cause: " + cause.getMessage());
         scheduler.after(RETRY_MILLIS, this::take);
     }
 }

@@ -193,8 +193,7 @@ public final class Journal {
         if (subscribers.size() == MOST_SUBSCRIBERS && !subscribers.containsKey(node)) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "A replica rejected the watch because it has reached its limit of " + MOST_SUBSCRIBERS
-                            + " watch subscribers. Try again later");
+                    "A replica has reached its limit of " + MOST_SUBSCRIBERS + " watch subscribers. Try again later");
         }
         Subscriber subscriber = subscribers.computeIfAbsent(node, Subscriber::new);
         subscriber.seenNanos = clock.nanoTime();

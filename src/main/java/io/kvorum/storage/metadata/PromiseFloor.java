@@ -38,7 +38,7 @@ public final class PromiseFloor {
             long now = Math.max(0, clock.wallMillis());
             Durable.replace(disk, FILE, line(now));
             notices.accept(FILE + " was corrupt and has been rewritten. As a precaution, this node will reject any"
-                    + " conditional writes that are already in progress. No action is needed");
+                    + " conditional writes that began before it restarted. No action is needed");
             return now;
         }
     }

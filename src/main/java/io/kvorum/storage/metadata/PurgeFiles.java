@@ -100,9 +100,9 @@ public final class PurgeFiles {
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
-            notices.accept("This node's data is out of date: it holds values that seem to have been deleted on the"
-                    + " other replicas. Moving them to " + asideFile
-                    + ". Write back any that you still need, then delete the file");
+            notices.accept("This node's data is out of date: some of its values appear to have been deleted on the"
+                    + " other replicas, so they are being moved to " + asideFile
+                    + ". Write any values that you still need back to the cluster, then delete the file");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

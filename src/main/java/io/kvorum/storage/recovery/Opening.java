@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 
 /** Drives a recovery: its steps on the background, its progress on the owner's loop. */
 public final class Opening {
-    private static final String MEMORY_REMEDY =
-            "raise the node's container memory limit or -Xmx, then restart it. No data has been lost";
+    private static final String MEMORY_REMEDY = "the container memory limit or -Xmx, then restart the node";
 
     private final Background background;
     private final Recovery recovery;
@@ -53,7 +52,8 @@ public final class Opening {
             hasWarned = true;
             listener.notice("The data on disk (" + (progress.bytesTotal() >> 20)
                     + " MiB) may not fit in memory. The node has loaded " + (progress.bytesRead() >> 20)
-                    + " MiB and will try to load the rest. If it runs out of memory, " + MEMORY_REMEDY);
+                    + " MiB and will try to load the rest. If it runs out of memory, no data will be lost; increase "
+                    + MEMORY_REMEDY);
         }
     }
 
@@ -71,7 +71,10 @@ public final class Opening {
         } catch (OutOfMemoryError e) {
             abandon(e);
             throw new StorageException(
-                    Kind.OUT_OF_MEMORY, "The records in the data directory do not fit in memory; " + MEMORY_REMEDY, e);
+                    Kind.OUT_OF_MEMORY,
+                    "The records in the data directory do not fit in memory. Increase " + MEMORY_REMEDY
+                            + ". No data was lost",
+                    e);
         } catch (RuntimeException e) {
             abandon(e);
             throw e;

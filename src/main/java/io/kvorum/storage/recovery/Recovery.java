@@ -259,7 +259,7 @@ public final class Recovery {
             }
             goPastMissing(Identity.FILE + " is missing from the data directory");
         } catch (MalformedRecordException e) {
-            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written completely");
+            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written atomically");
             skips.goPast(damage);
             skips.place(damage.toString());
         }
@@ -485,7 +485,7 @@ public final class Recovery {
                 : repairTail(now.level(), clean);
         boolean rewritten = salvaged || commitEngine(writer);
         starting.dropOtherTables();
-        starting.setAside().forEach(name -> notices.add("The corrupt table was set aside as " + name));
+        starting.setAside().forEach(name -> notices.add("The corrupt RocksDB directory was renamed to " + name));
         CleanMarker.consume(disk);
         if (skips.isSalvaging()) {
             notices.add(salvaged ? skips.summary() + salvage.summary() : "Salvage found no corruption");

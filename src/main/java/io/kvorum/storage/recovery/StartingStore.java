@@ -268,7 +268,7 @@ final class StartingStore {
         } else if (usable < store.bytes()) {
             throw new StorageException(
                     StorageException.Kind.IO,
-                    "Not enough disk space to convert the data files to the format of storage.engine=memory ("
+                    "Not enough disk space to convert the data files for the in-memory engine ("
                             + store.bytes() + " bytes needed, " + usable + " available)."
                             + " Free some space, or start the node with storage.engine=disk. No data was lost");
         }

@@ -98,7 +98,7 @@ class RequestKeysTest {
         assertThat(decode("%C3%A9".repeat(512))).hasSize(512);
         assertThatThrownBy(() -> decode("a".repeat(1025))).hasMessageContaining("1025");
         assertThatThrownBy(() -> decode("%C3%A9".repeat(512) + "a")).hasMessageContaining("1025");
-        assertThatThrownBy(() -> decode("")).hasMessage("A key must be between 1 and 1024 bytes of UTF-8, got 0");
+        assertThatThrownBy(() -> decode("")).hasMessage("A key must be between 1 and 1024 bytes of UTF-8, got 0 bytes");
     }
 
     @Test

@@ -38,7 +38,7 @@ class ZoneWarningsTest {
         assertThat(warnings(3, "a1 a2 b1", true))
                 .first()
                 .asString()
-                .startsWith("Some keys have a majority of their replicas in one zone: a.");
+                .startsWith("Some keys have a majority of their replicas in a single zone (a).");
     }
 
     @Test

@@ -318,9 +318,9 @@ public final class VoterWatch {
         refusals.increment();
         refusalBeat = beats;
         String why = status == null || status.detail() == null
-                ? "The cluster is updating its list of voting nodes; try again"
-                : status.detail();
-        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + ". " + why);
+                ? " while the cluster is updating its list of voting nodes. Try again"
+                : ". " + status.detail();
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + why);
     }
 
     /** Yields the node's answer once its lists are learnt, as far as the disk takes them; null when it gives none. */
