@@ -28,8 +28,8 @@ public record Credentials(
      */
     public Credentials {
         if ((certificate == null) != (key == null)) {
-            throw new IllegalArgumentException("A client certificate needs both a certificate file and a key file"
-                    + " (tlsCertificateFile, tlsKeyFile)");
+            throw new IllegalArgumentException("A client certificate needs both a certificate file"
+                    + " (tlsCertificateFile) and a key file (tlsKeyFile)");
         }
         if (tokenFile != null && token != null) {
             throw new IllegalArgumentException("Set either token or tokenFile, not both");

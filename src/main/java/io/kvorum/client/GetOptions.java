@@ -29,7 +29,7 @@ public record GetOptions(QuorumLevel r, Duration timeout, Duration maxWait, Stri
             throw new IllegalArgumentException("The wait time must not be negative, got " + maxWait);
         }
         if (ifNoneMatch != null && maxWait == null) {
-            throw new IllegalArgumentException("An ETag can only be used with waitForChange()");
+            throw new IllegalArgumentException("ifNoneMatch requires maxWait; use waitForChange() to set both");
         }
         ifNoneMatch = Conditions.spelt(ifNoneMatch, ETags::ofIfNoneMatch);
     }

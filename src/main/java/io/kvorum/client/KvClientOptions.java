@@ -57,11 +57,9 @@ public record KvClientOptions(
         checkTimeout(timeout);
         checkTimeout(connectTimeout);
         checkTimeout(backoff);
-        if (connections < 1 || waitQueue < 1 || maxAnswerBytes < 1) {
-            throw new IllegalArgumentException("connections, waitQueue and maxAnswerBytes must be at least 1, got"
-                    + " connections=" + connections + ", waitQueue=" + waitQueue + ", maxAnswerBytes="
-                    + maxAnswerBytes);
-        }
+        checkPositive("connections", connections);
+        checkPositive("waitQueue", waitQueue);
+        checkPositive("maxAnswerBytes", maxAnswerBytes);
     }
 
     /** Creates options with write retries enabled. */
@@ -380,6 +378,13 @@ public record KvClientOptions(
     static void checkTimeout(Duration timeout) {
         if (timeout != null && timeout.toMillis() < 1) {
             throw new IllegalArgumentException("The timeout must be at least 1 ms, got " + timeout);
+        }
+    }
+
+    private static void checkPositive(String option, int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(
+                    "The client option \"" + option + "\" must be at least 1, got " + value);
         }
     }
 }

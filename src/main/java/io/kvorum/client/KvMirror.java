@@ -126,7 +126,7 @@ public final class KvMirror implements AutoCloseable {
 
     private static MirrorStatus unconfirmed(Instant syncedAt) {
         String reason = "The mirror may be stale: it last synchronized over " + WatchTransport.SILENCE.toSeconds()
-                + " seconds ago. Check for a slow listener that delays updates";
+                + " seconds ago. Check whether a slow listener is delaying updates";
         return new MirrorStatus(State.STALE, syncedAt, reason, null);
     }
 
@@ -175,7 +175,7 @@ public final class KvMirror implements AutoCloseable {
         }
         bytes += size(after) - size(before);
         if (bytes > mostBytes) {
-            String detail = "The mirror is too large: it would exceed " + mostBytes
+            String detail = "The mirrored data exceeds the limit of " + mostBytes
                     + " bytes (a quarter of the heap). Use a more specific prefix, omit the values, or increase -Xmx";
             end(new RejectedException(Failure.of(FailureCode.TOO_LARGE, detail)));
             stop.run();

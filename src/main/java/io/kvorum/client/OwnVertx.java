@@ -169,6 +169,6 @@ final class OwnVertx {
     private static UnknownOutcomeException abandoned(String why) {
         return new UnknownOutcomeException(Failure.of(
                 FailureCode.OUTCOME_UNKNOWN,
-                why + " before the response arrived; a write may or may not have been applied"));
+                why + " before the response arrived. If the request was a write, it may or may not have been applied"));
     }
 }

@@ -39,7 +39,7 @@ public record PutOptions(
             throw new IllegalArgumentException("The TTL must be at least 1 ms, got " + ttl);
         }
         if (keepsTtl && (ttl != null || expires != null)) {
-            throw new IllegalArgumentException("A write cannot both keep the expiry and set a new one");
+            throw new IllegalArgumentException("A write cannot both keep the key's current TTL and set a new one");
         }
         ifMatch = Conditions.spelt(ifMatch, ETags::ofIfMatch);
         ifNoneMatch = Conditions.spelt(ifNoneMatch, ETags::ofIfNoneMatch);

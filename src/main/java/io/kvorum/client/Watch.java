@@ -69,7 +69,7 @@ public final class Watch implements AutoCloseable {
         try {
             listener.accept(event);
         } catch (RuntimeException | Error thrown) {
-            LOG.warn("A watch listener threw an exception; the watch continues", thrown);
+            LOG.warn("A watch listener threw an exception; the watch is still running", thrown);
         }
         if (event.type() == WatchEvent.Type.SYNCED) {
             begun.tryComplete(this);
@@ -84,7 +84,7 @@ public final class Watch implements AutoCloseable {
             ended.complete(null);
         } else {
             if (!begun.tryFail(failure)) {
-                LOG.warn("A watch has ended: {}", failure.getMessage());
+                LOG.warn("A watch has ended with an error. {}", failure.getMessage());
             }
             ended.completeExceptionally(failure);
         }

@@ -27,7 +27,7 @@ public record WatchOptions(
         Objects.requireNonNull(prefix, "A watch needs a prefix or a key");
         if (since != null && !Requests.fitsHeader(since)) {
             throw new IllegalArgumentException(
-                    "The event id to resume from is not valid; pass the id of an earlier event unchanged");
+                    "The event ID passed to since() is invalid. Use the exact ID of an earlier event");
         }
         KvClientOptions.checkTimeout(timeout);
     }

@@ -59,8 +59,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         throw hasOwnRecords
                 ? new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
-                        "Only an empty node can join a single-node cluster, and " + id
-                                + " has data. Save its keys with \"kvorum export\". Then restart " + id
+                        "Only an empty node can join a single-node cluster, but " + id
+                                + " already has data. Save its keys with \"kvorum export\". Then restart " + id
                                 + " with an empty --data-dir and run \"kvorum import\"")
                 : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
     }
@@ -75,9 +75,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
-                            + " is already joining. The replication factor will rise as the cluster grows; to keep it"
-                            + " at 1, run \"kvorum cluster set --n 1\". To check progress, run \"kvorum cluster"
-                            + " status\"");
+                            + " is already joining the cluster. Run \"kvorum cluster status\" to check its progress."
+                            + " Adding a node also increases the replication factor; to keep it at 1, run"
+                            + " \"kvorum cluster set --n 1\"");
         }
     }
 

@@ -236,7 +236,7 @@ public record Arrival(
 
     private static String details(List<Sighting> others) {
         return others.isEmpty()
-                ? "No other node was found"
+                ? "No other nodes have been found so far"
                 : others.stream().map(Sighting::detail).collect(Collectors.joining(". "));
     }
 

@@ -122,8 +122,8 @@ public final class ClusterClock implements Clock {
             case OK, UNCONFIRMED -> null;
             case WRONG ->
                 differs + "most members' clocks" + limit
-                        + "Synchronize the clock (check NTP). Until then, the node follows the other members' clocks"
-                        + " and does not purge deleted or expired keys.";
+                        + "Synchronize the clock (check NTP). Until then, the node uses the other members' time"
+                        + " instead of its own and does not purge deleted or expired keys.";
             case DISPUTED ->
                 differs + "other members' clocks" + limit + "Synchronize the clocks (check NTP). " + refuses;
             case JUMPED ->

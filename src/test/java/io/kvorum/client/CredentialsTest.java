@@ -244,7 +244,7 @@ class CredentialsTest {
                 "supplier threw");
         isNotSent(options.tokenSupplier(() -> SECRET + "\nX: y"), "printable ASCII characters");
         CompletableFuture<String> late = new CompletableFuture<>();
-        isNotSent(options.tokenSupplier(late::join).timeout(Duration.ofMillis(5)), "waiting for the token");
+        isNotSent(options.tokenSupplier(late::join).timeout(Duration.ofMillis(5)), "no token could be obtained");
         late.complete(SECRET);
     }
 

@@ -75,8 +75,9 @@ class ClusterClockTest {
                         "wrong",
                         HOURS,
                         "The node's clock is 7200 s ahead of most members' clocks, but clock.maxSkewMs allows"
-                                + " only 10 s. Synchronize the clock (check NTP). Until then, the node follows the"
-                                + " other members' clocks and does not purge deleted or expired keys."));
+                                + " only 10 s. Synchronize the clock (check NTP). Until then, the node uses the"
+                                + " other members' time instead of its own and does not purge deleted or expired"
+                                + " keys."));
     }
 
     @Test

@@ -118,7 +118,7 @@ public final class BackupCommand extends ClientCommand {
         askOften(r.applied(
                 this::quorum,
                 "Use --partial to back up from the available nodes",
-                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                cluster -> FileFailures.named("Backing up to", toFile ? file : "standard output", () -> {
                     if (toFile) {
                         toFile(cluster);
                     } else {

@@ -80,7 +80,7 @@ public final class ExportCommand extends ClientCommand {
         askOften(r.applied(
                 this::quorum,
                 "To export from the available nodes, lower the read quorum with \"--r one\"",
-                cluster -> FileFailures.named("Writing", toFile ? file : "standard output", () -> {
+                cluster -> FileFailures.named("Exporting to", toFile ? file : "standard output", () -> {
                     if (toFile) {
                         toFile(cluster);
                     } else {

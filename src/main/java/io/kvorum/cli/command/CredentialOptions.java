@@ -94,7 +94,7 @@ public final class CredentialOptions {
         try {
             return options.token(token);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot use " + source + ". " + e.getMessage(), e);
         }
     }
 

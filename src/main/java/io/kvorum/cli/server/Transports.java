@@ -37,7 +37,7 @@ final class Transports {
                     return starting.apply(transport);
                 } catch (RuntimeException e) {
                     LOG.info(
-                            "The {} transport is unavailable; using a fallback. Cause: {}",
+                            "The {} transport is unavailable; falling back to another transport. Cause: {}",
                             transport.name(),
                             reason(e));
                 }

@@ -137,8 +137,8 @@ public final class BackupReader implements Items {
         String sha256 = HexFormat.of().formatHex(digest.digest());
         incomplete = start.startsWith(BackupForm.end(keys, true, sha256));
         if (!incomplete && !start.startsWith(BackupForm.end(keys, false, sha256))) {
-            throw new DamagedException(
-                    "the backup is corrupt. Lines are missing or out of order (" + keys + " keys read)");
+            throw new DamagedException("the backup is corrupt. Some lines are missing or out of order; " + keys
+                    + (keys == 1 ? " key was read" : " keys were read"));
         }
         if (lines.next() != null) {
             throw new DamagedException("the backup has extra data after its end marker");

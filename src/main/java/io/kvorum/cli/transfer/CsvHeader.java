@@ -49,9 +49,9 @@ final class CsvHeader {
             if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
                 String meaning =
                         column == Column.EXPIRES ? "expiry times" : column == Column.TTL ? "TTLs" : "content types";
-                throw new IOException("cannot tell whether the column \"" + heading + "\" holds the keys' "
-                        + meaning + ". Use " + column.flag + " " + heading + " to import it, or"
-                        + " --ignore-column " + heading + " to skip it");
+                throw new IOException("cannot tell whether the column \"" + heading + "\" contains " + meaning
+                        + " for the keys. Use \"" + column.flag + " " + heading + "\" if it does, or"
+                        + " \"--ignore-column " + heading + "\" to skip it");
             }
             if (places.size() > 1) {
                 throw new IOException("the header has " + places.size() + " columns named \"" + heading

@@ -96,7 +96,7 @@ final class EntryForm {
             puts.add(put(members.get("key"), value));
         }
         if (puts.isEmpty()) {
-            throw new NotReadable("the \"siblings\" array (concurrent values) is empty or lists only deletions");
+            throw new NotReadable("no value to import, because the \"siblings\" array is empty or has only deletions");
         }
         return puts;
     }

@@ -69,7 +69,7 @@ final class EtcdItems extends PageItems {
     public List<String> warnings() {
         return leased == 0
                 ? List.of()
-                : List.of(leased + (leased == 1 ? " leased key" : " leased keys")
-                        + " will never expire, because etcd exports omit lease expiry times");
+                : List.of(leased + (leased == 1 ? " key with an etcd lease" : " keys with etcd leases")
+                        + " will not expire in Kvorum, because the export does not include lease expiry times");
     }
 }

@@ -152,8 +152,8 @@ public final class ExpiryItems implements Items {
     }
 
     private static NotReadable notAMoment(String text) {
-        return new NotReadable("the expiry time " + RawJson.string(text) + " is invalid. Use the format"
-                + " 2030-12-24 20:15:30+01 or a Unix time, or leave it empty. The year must be 1970 or later. For"
+        return new NotReadable("the expiry time " + RawJson.string(text) + " is invalid. Use a Unix time or a"
+                + " timestamp like \"2030-12-24 20:15:30+01\" (1970 or later). Leave it empty for no expiry. For"
                 + " durations, use --ttl-column");
     }
 
@@ -183,7 +183,7 @@ public final class ExpiryItems implements Items {
                             + " --expires-column. If they are milliseconds, import again with --ttl-unit ms");
         }
         if (sawThousands) {
-            warnings.add("the dot in some TTLs was read as a decimal point (86.400 as 86.4). If it is a thousands"
+            warnings.add("TTLs like \"86.400\" were read as decimal numbers (86.4). If the dot is a thousands"
                     + " separator, remove it and import again");
         }
         return warnings;

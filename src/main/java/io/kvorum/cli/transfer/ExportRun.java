@@ -63,7 +63,7 @@ public final class ExportRun {
         try {
             return RawJson.members(page);
         } catch (NotReadable e) {
-            throw new IOException("the node returned a malformed list of keys (" + e.getMessage() + ")", e);
+            throw new IOException("the node returned a malformed list of keys. Cause: " + e.getMessage(), e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class ExportRun {
             }
             return lines;
         } catch (NotReadable e) {
-            throw new IOException("the node returned a malformed list of keys (" + e.getMessage() + ")", e);
+            throw new IOException("the node returned a malformed list of keys. Cause: " + e.getMessage(), e);
         }
     }
 }

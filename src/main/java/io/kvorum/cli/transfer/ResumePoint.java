@@ -51,7 +51,7 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
             return entry.key();
         }
         throw new IOException(
-                "cannot resume, because the file's " + which + " line was not written by \"kvorum export\"");
+                "the file's " + which + " line was not written by \"kvorum export\", so the export cannot be resumed");
     }
 
     /** The place after the last line end before this one; 0 when there is none. */

@@ -116,7 +116,7 @@ public final class WatchCommand extends ClientCommand {
                             : "--exec cannot be combined with \"-o json\"");
         }
         if (state && since != null) {
-            throw usage("Specify --state to start over or --since to resume, not both");
+            throw usage("Specify either --state (to start over) or --since (to resume), not both");
         }
         WatchOptions keys = key != null
                 ? WatchOptions.ofKey(KeyArgument.decoded(key, this::usage))

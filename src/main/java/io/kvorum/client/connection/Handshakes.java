@@ -59,7 +59,7 @@ public final class Handshakes {
                     + ". Specify the cluster's CA with --cacert, or with KvClientOptions.authorities in Java";
         }
         if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
-            return "the node's certificate must be replaced. Cause: " + reason;
+            return "the node's certificate failed validation and must be replaced. Cause: " + reason;
         }
         return "the TLS handshake failed. Check that the port speaks TLS 1.2 or 1.3, or use http://. Cause: " + reason;
     }
@@ -70,7 +70,7 @@ public final class Handshakes {
             return refusal;
         }
         String detail = refusal.detail()
-                + ". A client certificate is ignored unless it is sent over https and issued by a CA in the node's"
+                + ". Client certificates are accepted only over https, and only if issued by a CA in the node's"
                 + " tls.authoritiesFile or tls.clientAuthoritiesFile";
         return Exceptions.rejected(new Failure(
                 refusal.codeText(),

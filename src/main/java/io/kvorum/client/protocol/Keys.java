@@ -65,7 +65,7 @@ public final class Keys {
 
     private static void checkNotEmpty(String key) {
         if (key.isEmpty()) {
-            throw invalid("A key must not be empty");
+            throw invalid("The key must not be empty");
         }
     }
 

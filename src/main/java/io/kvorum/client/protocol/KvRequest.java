@@ -153,7 +153,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         if (written.get(RequestFields.CONTEXT) instanceof String context && !Requests.fitsHeader(context)) {
             throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_CONTEXT,
-                    "The context is not valid; pass the context from an earlier response unchanged"));
+                    "The context is invalid. Use the exact context returned by an earlier response"));
         }
         return written;
     }

@@ -64,7 +64,7 @@ final class HealthProbe {
     private Future<Report> sendOn(HttpClientRequest request, Endpoint endpoint, long millis) {
         Promise<Report> report = Promise.promise();
         long timer = transport.vertx().setTimer(millis, late -> {
-            report.tryFail(new IOException("no response to GET " + PATH + " within " + millis + " ms"));
+            report.tryFail(new IOException("the health check (GET " + PATH + ") timed out after " + millis + " ms"));
             request.reset();
         });
         long sentNanos = HttpTransport.nanoTime();

@@ -161,8 +161,8 @@ public final class HttpExchange<T> {
                     if (!done && renewed.succeeded()) {
                         beginWhenDue(preferred.get(0));
                     } else if (!done) {
-                        fail(summary(
-                                "The request was not sent. " + renewed.cause().getMessage()));
+                        fail(summary("The request was not sent because no token was available. "
+                                + renewed.cause().getMessage()));
                     }
                 }));
         transport.authorization().renew(renewal);
@@ -204,7 +204,7 @@ public final class HttpExchange<T> {
             if (isBetter && (routing.untried() > 0 || deservesRound())) {
                 attempt.skip("Skipped " + attempt.endpoint + " because the node is unhealthy");
             } else if (age >= attempt.share && routing.untried() > 0) {
-                attempt.failed(new IOException("no connection within " + attempt.share + " ms"));
+                attempt.failed(new IOException("timed out after " + attempt.share + " ms waiting for a connection"));
             }
         } else if (payload.policy() == Policy.ONCE) {
             boolean isHopeless = isBetter && (waitMillis != null || endpoints.isSilent(attempt.endpoint));
@@ -390,8 +390,8 @@ public final class HttpExchange<T> {
         String limit = " within " + timeoutMillis + " ms";
         if (renewal != null) {
             transport.authorization().forget(renewal);
-            fail(summary("The request was not sent. Timed out after " + timeoutMillis + " ms waiting for the token"
-                    + " supplier or token file"));
+            fail(summary("The request was not sent because no token could be obtained from the token supplier or"
+                    + " token file" + limit));
             return;
         }
         for (Attempt attempt : attempts) {

@@ -385,7 +385,8 @@ public final class HttpTransport {
     }
 
     IOException answerTooLong() {
-        return new IOException("the body is longer than " + options.maxAnswerBytes() + " bytes (maxAnswerBytes)");
+        return new IOException(
+                "the body exceeds the client's limit of " + options.maxAnswerBytes() + " bytes (maxAnswerBytes)");
     }
 
     /**

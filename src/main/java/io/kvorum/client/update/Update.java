@@ -166,7 +166,7 @@ public final class Update {
         if (before.value() != null && before.etag() == null) {
             throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_REQUEST,
-                    "The value cannot be updated because the response has no ETag; make sure"
+                    "Cannot update the key because the node's response had no ETag. Make sure"
                             + " that proxies forward the ETag header"));
         }
         long sentNanos = HttpTransport.nanoTime();

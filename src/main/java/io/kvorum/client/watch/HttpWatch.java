@@ -242,7 +242,8 @@ public final class HttpWatch implements WatchTransport.Connection {
     private void silent(Duration patience) {
         String limit = " within " + patience.toMillis() + " ms";
         if (renewal != null) {
-            finish(WatchAnswers.passing("The token supplier or token file did not provide a token" + limit, null));
+            finish(WatchAnswers.passing(
+                    "No token could be obtained from the token supplier or token file" + limit, null));
             return;
         }
         transport.endpoints().failed(endpoint, begunNanos);

@@ -82,7 +82,7 @@ class BackupTest {
         List<String> lines = new String(backup(), UTF_8).lines().toList();
         List<String> fewer = new ArrayList<>(lines);
         fewer.remove(2);
-        assertThatThrownBy(() -> verify(String.join("\n", fewer))).hasMessageContaining("Lines are missing");
+        assertThatThrownBy(() -> verify(String.join("\n", fewer))).hasMessageContaining("Some lines are missing");
         List<String> swapped = new ArrayList<>(lines);
         Collections.swap(swapped, 1, 2);
         assertThatThrownBy(() -> verify(String.join("\n", swapped))).hasMessageContaining("out of order");

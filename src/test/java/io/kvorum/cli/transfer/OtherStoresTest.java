@@ -67,7 +67,8 @@ class OtherStoresTest {
                         "1: key \"a\": field \"value\" is not valid base64",
                         "1: key \"/w==\": the base64 key does not decode to valid UTF-8",
                         ONE,
-                        "1 leased key will never expire, because etcd exports omit lease expiry times");
+                        "1 key with an etcd lease will not expire in Kvorum, because the export does not include"
+                                + " lease expiry times");
     }
 
     @Test
