@@ -75,7 +75,7 @@ public record Life(long generation, long starts, String mark) {
 
     private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException(
-                "Expected a restart id such as 2-17-5f0c2a9be1d34c77, got \"" + text + "\"");
+                "expected a restart id such as 2-17-5f0c2a9be1d34c77, got \"" + text + "\"");
     }
 
     @Override

@@ -28,8 +28,8 @@ public record Member(String id, String address) {
     public static void requireId(String id) {
         if (!isId(id)) {
             throw new IllegalArgumentException(
-                    "A node id must be 1 to 64 letters, digits, dots, dashes or underscores, got " + quoted(id)
-                            + ". It must start with a letter or digit");
+                    "A node id must be 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or"
+                            + " digit, got " + quoted(id));
         }
     }
 

@@ -345,7 +345,7 @@ public final class Topology {
                 boolean member = isMember(other.id());
                 String conflict = other.id().equals(newcomer.id())
                         ? " at " + newcomer.address() + ": another node with that id is already "
-                                + (member ? "a member at " : "joining from ") + other.address()
+                                + (member ? "a member at " : "joining the cluster from ") + other.address()
                                 + ". Remove that node, or use a different id"
                         : ": the address " + other.address() + " is already used by " + other.id()
                                 + (member ? "" : ", which is still joining") + ". Remove " + other.id()

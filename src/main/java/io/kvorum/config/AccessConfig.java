@@ -3,8 +3,8 @@ package io.kvorum.config;
 /**
  * Who gets in. A path that nobody set is null.
  *
- * @param accountsFile default none, the path of a file; the accounts
- * @param clusterSecretFile default none, the path of a file; the secret by which nodes know each other without TLS
+ * @param accountsFile default none, a file path; the accounts
+ * @param clusterSecretFile default none, a file path; the secret by which nodes know each other without TLS
  * @param required default true, true or false; whether callers must prove who they are once they can
  * @param refuseOpen default false, true or false; whether the node refuses to listen beyond loopback with the door open
  * @param bus default true, true or false; whether the event bus has the addresses for applications

@@ -55,7 +55,7 @@ final class AddressType extends ConfigType<String> {
             String fault = address.port() == 0 ? "the port cannot be 0" : "the host cannot be a wildcard";
             complaint.add(suffix, show(text), "a reachable address; " + fault);
         } catch (IllegalArgumentException e) {
-            complaint.add(suffix, show(text) + " (" + e.getMessage() + ")", "host:port");
+            complaint.add(suffix, show(text) + " (" + e.getMessage() + ")", "a valid host:port");
         }
         return null;
     }

@@ -12,7 +12,7 @@ public record ClockConfig(long maxSkewMs) {
             10_000,
             1,
             86_400_000,
-            "Maximum clock difference between nodes. A node that exceeds this limit uses its peers' time and stops"
+            "Maximum clock difference between nodes. A node that exceeds it follows its peers' clocks and stops"
                     + " purging tombstones.");
 
     static ClockConfig from(Settings settings) {

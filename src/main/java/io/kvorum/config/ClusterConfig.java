@@ -10,7 +10,7 @@ import java.util.Objects;
  *
  * @param name default kvorum, 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit; the
  *     same on every member
- * @param peers default [], at most 255, with unique ids and addresses; the other members. A {@link KvorumConfig} leaves
+ * @param peers default [], at most 255 peers with unique ids and addresses; the other members. A {@link KvorumConfig} leaves
  *     this node out when it stands among them at its own address; unmodifiable
  * @param vnodes default 150, 1..4096; the same on every member
  * @param join default none, host:port (port 1..65535, host not a wildcard); null when the node asks nobody to take

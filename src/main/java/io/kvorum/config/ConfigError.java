@@ -19,6 +19,7 @@ public record ConfigError(String path, String source, String found, String expec
     static final String DUPLICATE_KEY = "a duplicate key";
     static final String TOO_MANY = "too many errors";
     static final String JSON_SYNTAX = "standard syntax without comments";
+    static final String READABLE_FILE = "a readable JSON file";
     static final String DEFAULT_SOURCE = "default";
     static final String CODE_SOURCE = "code";
 
@@ -45,14 +46,14 @@ public record ConfigError(String path, String source, String found, String expec
 
     /** A source as a message names it. */
     static String label(String source) {
-        return source.equals(CODE_SOURCE) ? "application code" : source;
+        return source.equals(CODE_SOURCE) ? "programmatic configuration" : source;
     }
 
     /** What is wrong with which setting, without the source. */
     public String problem() {
         String got = source.equals(DEFAULT_SOURCE) ? found + " (the default)" : found;
-        if (expected.equals(JSON_SYNTAX)) {
-            // The parser's reason says what is wrong, and that need not be the syntax.
+        if (expected.equals(JSON_SYNTAX) || expected.equals(READABLE_FILE)) {
+            // The reason says what is wrong, and that need not be the syntax.
             return got;
         }
         int end = expected.indexOf("; ");
@@ -62,7 +63,8 @@ public record ConfigError(String path, String source, String found, String expec
             return path + " " + got + "; expected " + expected;
         }
         return switch (found) {
-            case MISSING -> path + " is missing (expected " + wanted + ")" + hint;
+            case MISSING ->
+                path + " is " + (end < 0 ? "missing" : expected.substring(end + 2)) + "; expected " + wanted;
             case UNKNOWN_KEY, UNKNOWN_SETTING -> "unknown setting " + path + " (expected " + wanted + ")" + hint;
             case UNKNOWN_VARIABLE -> "unknown setting" + hint;
             case DUPLICATE_KEY -> path + " is set more than once";

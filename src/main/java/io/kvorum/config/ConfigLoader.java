@@ -129,7 +129,7 @@ public final class ConfigLoader {
         String name = file.toString();
         try {
             if (Files.size(file) > MAX_FILE_BYTES) {
-                String found = "the file size is " + Files.size(file) + " bytes";
+                String found = "the file is too large (" + Files.size(file) + " bytes)";
                 fileIsUnusable(name, found, "at most " + MAX_FILE_BYTES + " bytes");
                 return;
             }
@@ -143,7 +143,7 @@ public final class ConfigLoader {
             boolean missing = !Files.exists(file);
             String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             String found = missing ? "no such file" : "cannot read the file (" + reason + ")";
-            fileIsUnusable(name, found, "a readable JSON file");
+            fileIsUnusable(name, found, ConfigError.READABLE_FILE);
         }
     }
 

@@ -22,7 +22,7 @@ final class ConfigRules {
                     1,
                     QuorumConfig.MAX_TIMEOUT,
                     1,
-                    "a lower value would cut off pending requests"),
+                    "a shorter idle timeout would cut off pending requests"),
             atLeast(LimitsConfig.URI, 3, LimitsConfig.KEY, 512, "percent-encoding can triple a key's length"),
             atLeast(LimitsConfig.BATCH, 8, LimitsConfig.VALUE, 0, "JSON escaping enlarges values"),
             atLeast(WalConfig.SEGMENT, 1, LimitsConfig.BATCH, 0, "a log segment must hold a full batch"),
@@ -96,7 +96,7 @@ final class ConfigRules {
                 (settings, errors) -> {
                     long min = Math.addExact(Math.multiplyExact(factor, settings.get(base)), more);
                     if (settings.get(field) < min) {
-                        String expected = "at least " + min + " when " + stated(settings, base) + "; " + why;
+                        String expected = "at least " + min + "; " + stated(settings, base) + ", and " + why;
                         report(settings, errors, field, expected);
                     }
                 },
@@ -109,7 +109,7 @@ final class ConfigRules {
                 (settings, errors) -> {
                     if (settings.get(field) == null && !Objects.equals(settings.get(other), other.defaultValue())) {
                         String expected =
-                                field.range() + "; it is required because " + other + " is set" + by(settings, other);
+                                field.range() + "; required because " + other + " is set" + by(settings, other);
                         errors.add(new ConfigError(
                                 field.path(), settings.source(field, field.path()), ConfigError.MISSING, expected));
                     }
@@ -136,7 +136,7 @@ final class ConfigRules {
         long min = (4 * underWay + 999) / 1_000;
         long keep = settings.get(TombstonesConfig.KEEP);
         if (keep > 0 && keep < min) {
-            String expected = "0 (keep forever) or at least " + min + " when "
+            String expected = "0 (keep forever) or at least " + min + "; this minimum applies because "
                     + stated(settings, QuorumConfig.MAX_TIMEOUT) + " and " + stated(settings, ClockConfig.MAX_SKEW);
             report(settings, errors, TombstonesConfig.KEEP, expected);
         }
@@ -152,8 +152,8 @@ final class ConfigRules {
             String path = ClusterConfig.PEERS + "[" + i + "]";
             if (sameId && !sameAddress) {
                 String source = settings.source(ClusterConfig.PEERS, path + ".id");
-                String expected = "another node's id; if the entry is this node, change its address from "
-                        + peer.address() + " to match http.advertised";
+                String expected = "another node's id; to list this node as a peer, use its advertised address"
+                        + " (http.advertised) instead of " + peer.address();
                 errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
                 reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
@@ -189,8 +189,8 @@ final class ConfigRules {
         String host = settings.get(HttpConfig.HOST);
         if (!isAlone(settings) && Address.isWildcard(host) && settings.get(HttpConfig.ADVERTISED) == null) {
             String path = HttpConfig.ADVERTISED.path();
-            String expected = "a host:port that peers can reach; the node listens on the wildcard address " + host
-                    + by(settings, HttpConfig.HOST);
+            String expected = "a host:port that peers can reach; required because the node listens on the wildcard"
+                    + " address " + host + by(settings, HttpConfig.HOST);
             errors.add(
                     new ConfigError(path, settings.source(HttpConfig.ADVERTISED, path), ConfigError.MISSING, expected));
         }

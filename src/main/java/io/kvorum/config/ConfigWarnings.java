@@ -55,8 +55,8 @@ final class ConfigWarnings {
         if (http.idleTimeoutMs() <= POOLED_MILLIS) {
             warnings.add("http.idleTimeoutMs is " + http.idleTimeoutMs()
                     + ", but clients and peers keep idle connections for " + POOLED_MILLIS
-                    + " ms. A write sent just as this node closes the connection has an unknown outcome. Increase"
-                    + " http.idleTimeoutMs above " + POOLED_MILLIS + ".");
+                    + " ms. If this node closes a connection just as a write is sent, the sender cannot tell whether"
+                    + " the write was applied. Increase http.idleTimeoutMs above " + POOLED_MILLIS + ".");
         }
         if (http.port() == 0 && http.advertised() == null && !cluster.peers().isEmpty()) {
             warnings.add("http.port is 0: the port changes at each start, so peers cannot find this node. Use"
@@ -79,7 +79,7 @@ final class ConfigWarnings {
         // Who joins learns the members later, so nothing can be said yet.
         if (members < quorum.n() && cluster.join() == null) {
             String reach = Math.max(quorum.w(), quorum.r()) > members
-                    ? "requests that need more replicas will fail until more nodes join."
+                    ? "requests with a quorum greater than " + members + " will fail until more nodes join."
                     : "each key has fewer than quorum.n copies until more nodes join.";
             warnings.add("quorum.n is " + quorum.n() + ", but only " + members
                     + (members == 1 ? " member is" : " members are") + " configured: " + reach);

@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * Which tokens of an identity provider are accounts. What nobody set is null.
  *
- * @param keysFile default none, the path of a file; the provider's public keys
+ * @param keysFile default none, a file path; the provider's public keys
  * @param issuer default none, 1 to 1024 characters
  * @param audience default none, 1 to 1024 characters
  * @param rightsClaim default kvorum, 1 to 1024 characters

@@ -32,9 +32,11 @@ public final class Libraries {
 
     private static void require(String action, String artifact) {
         if (!LACKING.isEmpty()) {
+            int last = LACKING.size() - 1;
+            String others = last == 0 ? "" : String.join(", ", LACKING.subList(0, last)) + " and ";
             throw new IllegalStateException("Cannot " + action
                     + ": the classpath has incompatible library versions. io.kvorum:kvorum requires "
-                    + String.join(", ", LACKING) + ". To avoid the conflict, depend on io.kvorum:" + artifact
+                    + others + LACKING.get(last) + ". To avoid the conflict, depend on io.kvorum:" + artifact
                     + " instead.");
         }
     }

@@ -75,7 +75,12 @@ public record LimitsConfig(
             "Maximum conflicting versions (siblings) per key; writes that add more are rejected.");
 
     static final ConfigField<Long> IN_FLIGHT = ConfigField.integer(
-            "limits.inFlightRequests", "", 10_000, 1, 1_000_000, "Maximum concurrent requests; more are rejected.");
+            "limits.inFlightRequests",
+            "",
+            10_000,
+            1,
+            1_000_000,
+            "Maximum concurrent requests; additional requests are rejected.");
 
     static final ConfigField<Long> CONNECTIONS = ConfigField.integer(
             "limits.connections",
@@ -101,7 +106,7 @@ public record LimitsConfig(
             8192,
             1_099_511_627_776L,
             "Memory limit for watched keys (about 450 bytes each), capped at 1/16 of the heap. Event buffers may"
-                    + " use an additional 50% of this.");
+                    + " use another 50% on top of this.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
             "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
@@ -121,8 +126,8 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Maximum hints in memory per unreachable peer (at most 64 MiB in total). Anti-entropy"
-                    + " repairs missed writes beyond these limits.");
+            "Maximum hints (missed writes) kept in memory per unreachable peer, up to 64 MiB in total. Anti-entropy"
+                    + " repairs the rest.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",

@@ -35,7 +35,7 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
             "log.keys",
             new ChoiceType<>(RequestLog.class),
             RequestLog.NONE,
-            "When to log request keys: always, only for server errors (5xx), or never. Keys may be sensitive.");
+            "When request logs include keys: always, only for server errors (5xx), or never. Keys may be sensitive.");
 
     static final ConfigField<Long> SLOW = ConfigField.integer(
             "log.slowMs",

@@ -49,8 +49,8 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
             "node.eventLoops",
             new OptionalType<>(new IntegerType(1, 65)),
             (Long) null,
-            "Number of event loop threads. Default: half the CPU count plus one, at most 9, fewer on heaps under"
-                    + " 2 GiB. Embedded nodes and machines with fewer than four CPUs default to 1.");
+            "Number of event loop threads. Default: half the CPU count plus one, capped at 9 (lower for heaps"
+                    + " under 2 GiB). Embedded nodes and machines with fewer than four CPUs default to 1.");
 
     public NodeConfig {
         Objects.requireNonNull(id, "id");

@@ -107,7 +107,7 @@ final class PeersType extends ConfigType<List<Member>> {
     /** Whether there are more than can be; then the single ones are not worth a look, for each is compared with all. */
     private boolean tooMany(int count, Complaint complaint) {
         if (count > MAX) {
-            complaint.add("", count + " peers", expected());
+            complaint.add("", count + " peers", "a list of at most " + MAX + " peers");
         }
         return count > MAX;
     }
@@ -144,7 +144,7 @@ final class PeersType extends ConfigType<List<Member>> {
         }
         for (Map.Entry<Address, String> earlier : owners.entrySet()) {
             if (earlier.getKey().sameAs(address)) {
-                String expected = "unique; entry " + earlier.getValue() + " has the same address";
+                String expected = "unique; cluster.peers" + earlier.getValue() + " has the same address";
                 complaint.add(at, show(entry.address()), expected);
                 return null;
             }
@@ -169,7 +169,7 @@ final class PeersType extends ConfigType<List<Member>> {
 
     @Override
     String range() {
-        return "at most " + MAX + ", with unique ids and addresses";
+        return "at most " + MAX + " peers with unique ids and addresses";
     }
 
     @Override

@@ -71,8 +71,8 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether a node retries a write when a replica stops responding. Writes with a client-supplied id are"
-                    + " left for the client to retry.");
+            "Whether a node retries a write when a replica stops responding. If the client supplied a write id,"
+                    + " only the client retries.");
 
     /** With an n that is meant as it stands. */
     public QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutMs, long peerTimeoutMs) {

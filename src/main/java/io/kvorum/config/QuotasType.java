@@ -22,6 +22,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
     private static final String LIMITS = "a size such as 2GiB or a percentage such as 40%";
+    private static final String FEW = "a list of at most " + MOST + " quotas";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {
@@ -41,9 +42,12 @@ final class QuotasType extends ConfigType<List<Quota>> {
     List<Quota> fromText(String text, Complaint complaint) {
         List<Quota> quotas = new ArrayList<>();
         String[] items = text.isEmpty() ? new String[0] : text.split(",", -1);
-        if (items.length > MOST || !Arrays.stream(items).allMatch(item -> item.contains("="))) {
-            String count = items.length > MOST ? "at most " + MOST + " " : "";
-            complaint.add("", show(text), "a list of " + count + "prefix=limit pairs, such as logs/=2GiB,cache/=40%");
+        if (items.length > MOST) {
+            complaint.add("", items.length + " quotas", FEW);
+            return quotas;
+        }
+        if (!Arrays.stream(items).allMatch(item -> item.contains("="))) {
+            complaint.add("", show(text), "a list of prefix=limit pairs, such as logs/=2GiB,cache/=40%");
             return quotas;
         }
         for (String item : items) {
@@ -72,7 +76,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     @Override
     void check(List<Quota> quotas, Complaint complaint) {
         if (quotas.size() > MOST) {
-            complaint.add("", quotas.size() + " quotas", expected());
+            complaint.add("", quotas.size() + " quotas", FEW);
             return;
         }
         Set<String> seen = new HashSet<>();
@@ -81,18 +85,19 @@ final class QuotasType extends ConfigType<List<Quota>> {
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)) {
                 complaint.add("", ConfigError.HAS + "an invalid prefix " + show(prefix), "valid Unicode text");
             } else if (prefix.getBytes(StandardCharsets.UTF_8).length > LimitsConfig.LONGEST_KEY) {
-                String found = ConfigError.HAS + "the prefix " + show(prefix) + ", which is too long";
+                String found = ConfigError.HAS + "a prefix that is too long (" + show(prefix) + ")";
                 complaint.add("", found, "at most " + LimitsConfig.LONGEST_KEY + " bytes");
             } else if (!seen.add(prefix)) {
-                complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "only one");
+                complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "one per prefix");
             } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MOST_BYTES)) {
-                complaint.add("", invalidLimit(limit(quota), prefix), "at most 100% or 1024TiB");
+                String range = quota.isPercent() ? "a percentage between 0% and 100%" : "a size between 0 and 1024TiB";
+                complaint.add("", invalidLimit(limit(quota), prefix), range);
             }
         }
     }
 
     private static String invalidLimit(Object limit, String prefix) {
-        return ConfigError.HAS + "an invalid limit " + limit + " for the prefix " + show(prefix);
+        return ConfigError.HAS + "an invalid limit (" + limit + ") for the prefix " + show(prefix);
     }
 
     private static Object limit(Quota quota) {

@@ -49,7 +49,7 @@ final class TextsType extends ConfigType<List<String>> {
     @Override
     void check(List<String> value, Complaint complaint) {
         if (value.size() > MOST) {
-            complaint.add("", value.size() + " strings", expected());
+            complaint.add("", value.size() + " strings", "an array of at most " + MOST + " strings");
             return;
         }
         for (int i = 0; i < value.size(); i++) {

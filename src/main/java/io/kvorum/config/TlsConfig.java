@@ -6,10 +6,10 @@ import java.util.Objects;
  * How connections are encrypted, those of clients and those between nodes. A path that nobody set is null.
  *
  * @param mode default off, one of off, optional, required
- * @param certificateFile default none, the path of a file; the node's certificate and its chain
- * @param keyFile default none, the path of a file; its private key
- * @param authoritiesFile default none, the path of a file; the cluster's own authorities
- * @param clientAuthoritiesFile default none, the path of a file; further authorities, which vouch for clients only
+ * @param certificateFile default none, a file path; the node's certificate and its chain
+ * @param keyFile default none, a file path; its private key
+ * @param authoritiesFile default none, a file path; the cluster's own authorities
+ * @param clientAuthoritiesFile default none, a file path; further authorities, which vouch for clients only
  * @param nodeCommonName default none, 1 to 64 characters; null when each node has a certificate in the name of its id
  */
 public record TlsConfig(
@@ -26,12 +26,12 @@ public record TlsConfig(
             "Whether http.port uses TLS. \"optional\" also accepts plain HTTP, for migrating a running" + " cluster.");
     static final ConfigField<String> CERTIFICATE_FILE = FileType.field(
             "tls.certificateFile",
-            "The node's certificate in PEM, followed by its chain. Changes apply to new connections.");
+            "The node's certificate in PEM format, followed by its chain. Changes apply to new connections.");
     static final ConfigField<String> KEY_FILE =
-            FileType.field("tls.keyFile", "The node's private key in PEM, without a passphrase.");
+            FileType.field("tls.keyFile", "The node's private key in PEM format, without a passphrase.");
     static final ConfigField<String> AUTHORITIES_FILE = FileType.field(
             "tls.authoritiesFile",
-            "The cluster's own CA certificates in PEM. Nodes authenticate each other with certificates"
+            "The cluster's own CA certificates in PEM format. Nodes authenticate each other with certificates"
                     + " signed by these CAs.");
     static final ConfigField<String> CLIENT_AUTHORITIES_FILE = FileType.field(
             "tls.clientAuthoritiesFile",

@@ -16,8 +16,8 @@ public record TombstonesConfig(long keepSeconds) {
             864_000,
             0,
             3_153_600_000L,
-            "Tombstone retention time; 0 means forever. Low space shortens it. Tombstones are always kept until"
-                    + " every member has seen the delete. Must match on all members.");
+            "Tombstone retention time; 0 means forever. Retention is shortened when space is low, but tombstones are"
+                    + " always kept until every member has seen the delete. Must match on all members.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));

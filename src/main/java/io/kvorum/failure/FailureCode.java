@@ -38,7 +38,7 @@ public enum FailureCode {
     LENGTH_REQUIRED(411, Exit.ERROR, Outcome.NOT_APPLIED, "The request body must have a known length"),
     PRECONDITION_FAILED(412, Exit.CONFLICT, Outcome.NOT_APPLIED, "The request's precondition was not met"),
     TOO_LARGE(413, Exit.ERROR, Outcome.NOT_APPLIED, "The request body is too large"),
-    PREFIX_TOO_LARGE(413, Exit.ERROR, Outcome.NOT_APPLIED, "The prefix has too many keys to watch"),
+    PREFIX_TOO_LARGE(413, Exit.ERROR, Outcome.NOT_APPLIED, "Too many keys match the watched prefix"),
     URI_TOO_LONG(414, Exit.ERROR, Outcome.NOT_APPLIED, "The request line is too long"),
     UNSUPPORTED_MEDIA_TYPE(415, Exit.ERROR, Outcome.NOT_APPLIED, "The content type is not supported"),
     ID_REUSED(422, Exit.ERROR, Outcome.NOT_APPLIED, "The write id was already used for a different write"),

@@ -107,7 +107,7 @@ public final class BatchItem {
         if (operation == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The item has an unknown \"" + OP + "\" value \"" + name + "\". Valid values: "
+                    "Unknown operation \"" + name + "\". Valid values for \"" + OP + "\": "
                             + String.join(", ", new TreeSet<>(OPERATIONS.keySet())));
         }
         SHAPES.get(operation).requireKnown(said);

@@ -73,7 +73,8 @@ final class KeyRequests {
                 && options.get(RequestFields.WAIT) == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "On a read, \"ifNoneMatch\" requires \"wait\". To check for a change without waiting, compare the \"etag\" in the response");
+                    "A read with \"ifNoneMatch\" must also specify \"wait\". To check for a change without waiting,"
+                            + " compare the \"etag\" in the response");
         }
         Value value = operation == Operation.PUT ? rules.value(members) : null;
         return new KeyRequest(operation, key, value, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));

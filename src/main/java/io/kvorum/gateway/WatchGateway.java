@@ -60,8 +60,7 @@ public final class WatchGateway {
      */
     public Watch open(Sender sender, String key, RequestOptions options) {
         if (key != null && options.get(RequestFields.PREFIX) != null) {
-            throw new KvorumException(
-                    FailureCode.INVALID_REQUEST, "A watch takes either a key or a \"prefix\", not both");
+            throw new KvorumException(FailureCode.INVALID_REQUEST, "Specify either a key or a prefix, not both");
         }
         WatchRequest request = new WatchRequest(
                 key == null ? ListRequest.prefix(options) : key,

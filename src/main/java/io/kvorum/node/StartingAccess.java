@@ -16,8 +16,8 @@ final class StartingAccess {
     /** To be asked once the accounts are read, before the node listens. */
     static void requireShut(KvorumConfig config, AccessControl access) {
         if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
-            throw new IllegalArgumentException("The node would allow anonymous access on "
-                    + config.http().host() + ", which access.refuseOpen forbids. "
+            throw new IllegalArgumentException("access.refuseOpen is true, but anonymous access is enabled on "
+                    + config.http().host() + ". "
                     + (config.access().required()
                             ? AccessConfig.HOW_TO_CLOSE
                             : "Remove access.required=false from the configuration."));

@@ -36,7 +36,7 @@ public final class StrictJson {
             expect(json.nextToken(), JsonToken.START_OBJECT);
             return members.read(json);
         } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Invalid " + what + ": " + reason(e));
+            throw MalformedRecordException.content("invalid " + what + ": " + reason(e));
         }
     }
 

@@ -110,7 +110,7 @@ class LivesTest {
     void text_that_is_no_life_is_refused(String text) {
         assertThatThrownBy(() -> Life.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Expected a restart id such as");
+                .hasMessageContaining("expected a restart id such as");
     }
 
     @Test

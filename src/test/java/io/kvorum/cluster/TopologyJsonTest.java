@@ -98,7 +98,7 @@ class TopologyJsonTest {
                 .isInstanceOfSatisfying(MalformedRecordException.class, e -> {
                     assertThat(e.checksumFailed()).isFalse();
                     assertThat(e.getMessage())
-                            .startsWith("Invalid member list: ")
+                            .startsWith("invalid member list: ")
                             .doesNotContain("\n");
                 });
     }

@@ -42,7 +42,7 @@ class ConfigErrorsTest {
         ConfigError error = only(errors(() -> ConfigLoader.load(Optional.of(file), Map.of(), Map.of())));
         assertThat(error)
                 .isEqualTo(new ConfigError(
-                        "", file.toString(), "the file size is 1048577 bytes", "at most 1048576 bytes"));
+                        "", file.toString(), "the file is too large (1048577 bytes)", "at most 1048576 bytes"));
     }
 
     @ParameterizedTest
@@ -203,14 +203,14 @@ class ConfigErrorsTest {
                 "quorum.n=3;quorum.r=4         | quorum.r      | 4 | at most quorum.n; quorum.n is 3 (flag --n)",
                 "quorum.timeoutMs=30001        | quorum.timeoutMs | 30001 | at most quorum.maxTimeoutMs",
                 "quorum.peerTimeoutMs=30001    | quorum.peerTimeoutMs | 30001 | at most quorum.maxTimeoutMs",
-                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001 when quorum.maxTimeoutMs is 30000 (default)",
-                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584 when limits.keyBytes is 1024 (default)",
-                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608 when limits.valueBytes is 1048576 (default)",
-                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608 when limits.batchBytes is 8388608 (default)",
-                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520 when quorum.maxTimeoutMs is 30000 (default) and clock.maxSkewMs is 10000",
-                "cluster.peers=node1=a:1       | cluster.peers[0].id | \"node1\" | another node's id; if the entry is this node, change its address from a:1 to match http.advertised",
+                "http.idleTimeoutMs=30000      | http.idleTimeoutMs | 30000 | at least 30001; quorum.maxTimeoutMs is 30000 (default)",
+                "limits.uriBytes=3583          | limits.uriBytes | 3583 | at least 3584; limits.keyBytes is 1024 (default)",
+                "limits.batchBytes=8388607     | limits.batchBytes | 8388607 | at least 8388608; limits.valueBytes is 1048576 (default)",
+                "wal.segmentBytes=8388607      | wal.segmentBytes | 8388607 | at least 8388608; limits.batchBytes is 8388608 (default)",
+                "tombstones.keepSeconds=519    | tombstones.keepSeconds | 519 | at least 520; this minimum applies because quorum.maxTimeoutMs is 30000 (default) and clock.maxSkewMs is 10000",
+                "cluster.peers=node1=a:1       | cluster.peers[0].id | \"node1\" | another node's id; to list this node as a peer, use its advertised address (http.advertised) instead of a:1",
                 "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
-                "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | entry [0] has the same address",
+                "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | cluster.peers[0] has the same address",
                 "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | a node cannot connect to itself",
                 "cluster.peers=b=c:1;http.advertised=c:1 | cluster.peers[0].address | \"c:1\" | a node cannot connect to itself",
                 "cluster.peers=b=0.0.0.0:1     | cluster.peers[0].address | \"0.0.0.0:1\" | the host cannot be a wildcard",

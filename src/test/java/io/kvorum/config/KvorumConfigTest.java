@@ -72,10 +72,10 @@ class KvorumConfigTest {
         assertThat(failure.errors())
                 .extracting(ConfigError::toString)
                 .containsExactly(
-                        "application code: unknown setting http.prot (expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport);"
+                        "programmatic configuration: unknown setting http.prot (expected one of advertised, console, host, hosts, idleTimeoutMs, origins, port, transport);"
                                 + " did you mean \"port\"?",
-                        "application code: repair must be one of async, blocking, got 1",
-                        "application code: quorum.w must be at most quorum.n, got 2; quorum.n is 1 (default)");
+                        "programmatic configuration: repair must be one of async, blocking, got 1",
+                        "programmatic configuration: quorum.w must be at most quorum.n, got 2; quorum.n is 1 (default)");
     }
 
     @Test
@@ -123,11 +123,11 @@ class KvorumConfigTest {
             value = {
                 "{\"http\": {\"host\": \"10.0.0.7\"}} | http.host is 10.0.0.7 and authentication is off",
                 "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w (1) + quorum.r (2) is not greater than quorum.n (3)",
-                "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests that need more replicas",
+                "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests with a quorum greater than 1",
                 "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5, but only 3 members are configured: each key",
                 "{\"quorum\": {\"n\": 1}, \"cluster\": {PEERS}} | quorum.n is 1 in a multi-node cluster, so each key has only one copy",
                 "{\"quorum\": {\"n\": 1}, \"cluster\": {\"join\": \"a:1\"}} | quorum.n is 1 in a multi-node cluster",
-                "{\"quorum\": {\"n\": 7}, \"cluster\": {PEERS}} | 3 members are configured: requests that need more replicas",
+                "{\"quorum\": {\"n\": 7}, \"cluster\": {PEERS}} | 3 members are configured: requests with a quorum greater than 3",
                 "{\"quorum\": {\"maxTimeoutMs\": 5000}, \"http\": {\"idleTimeoutMs\": 20000}}"
                         + " | http.idleTimeoutMs is 20000, but clients and peers keep idle connections",
                 "{\"quorum\": {\"timeoutMs\": 500}} | quorum.peerTimeoutMs (1000) is greater than quorum.timeoutMs (500)",

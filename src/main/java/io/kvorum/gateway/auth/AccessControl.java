@@ -130,7 +130,7 @@ public final class AccessControl {
     private void warnOfMissingProvider(Account account) {
         if (jwts == null && account.jwtSubject() != null && !account.revoked()) {
             LOG.warn(
-                    "Account \"{}\" has a JWT subject, but JWT authentication is not configured on this node."
+                    "Account \"{}\" uses JWT authentication, which is not configured on this node."
                             + " Set jwt.keysFile, jwt.issuer and jwt.audience",
                     account.name());
         }

@@ -32,9 +32,9 @@ final class ClientNames {
 
     private void remember(String name) {
         LOG.warn(
-                "The account for client certificate CN={} was deleted. If the certificate allows serverAuth, it"
-                        + " could be mistaken for a node certificate after the next restart. To prevent this, restore"
-                        + " the account and revoke it instead",
+                "The account for client certificate CN={} was deleted. If the certificate's extended key usage"
+                        + " includes serverAuth, it could be mistaken for a node certificate after the next restart."
+                        + " To prevent this, restore the account, then revoke it rather than deleting it",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
         if (removed.size() > MOST_REMOVED) {

@@ -48,8 +48,8 @@ final class JwtKeys {
         }
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the file contains no public signing key. Use your identity provider's JWKS, or a PEM public key"
-                            + " or certificate. Supported algorithms: "
+                    "the file contains no supported public key for verifying JWTs. Use your identity provider's JWKS,"
+                            + " or a PEM public key or certificate. Supported algorithms: "
                             + String.join(", ", ALGORITHMS));
         }
     }

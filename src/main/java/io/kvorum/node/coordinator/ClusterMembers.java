@@ -294,10 +294,10 @@ final class ClusterMembers implements Members.Ports {
         if (!reasons.isEmpty()) {
             SpokenLevels own = members.levels().levels().own();
             LEVELS.info(
-                    "The cluster cannot upgrade from protocol level {} to {} yet. {}",
+                    "The cluster cannot upgrade from protocol level {} to {} yet: {}",
                     own.uses(),
                     own.speaks(),
-                    String.join(". ", reasons));
+                    String.join("; ", reasons));
         }
     }
 }

@@ -124,7 +124,7 @@ final class HealthMonitor implements Subsystem {
             LOG.info("Node {} is healthy again", self);
             return;
         }
-        LOG.warn("{}: {}", confirmed.wireName(), confirmed.describe(self));
+        LOG.warn("{} Health status: {}", confirmed.describe(self), confirmed.wireName());
         if (confirmed == Sickness.ISOLATED) {
             peers.probeOnlyByPings();
             QuorumSpec spec = view.layout().spec();

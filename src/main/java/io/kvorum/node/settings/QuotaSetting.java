@@ -40,7 +40,7 @@ public final class QuotaSetting {
             return file.loader().get();
         } catch (ConfigException e) {
             throw new IllegalArgumentException(
-                    e.errors().stream().map(ConfigError::toString).collect(Collectors.joining(". ")), e);
+                    e.errors().stream().map(ConfigError::toString).collect(Collectors.joining(" | ")), e);
         }
     }
 

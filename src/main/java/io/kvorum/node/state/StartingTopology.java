@@ -71,7 +71,11 @@ final class StartingTopology {
         try {
             return topology.move(moving);
         } catch (KvorumException conflict) {
-            LOG.warn("Cannot update the member addresses to {}. {}", moving, conflict.getMessage());
+            List<String> addresses = moving.stream().map(Member::toString).toList();
+            LOG.warn(
+                    "Cannot apply the configured member addresses ({}). {}",
+                    String.join(", ", addresses),
+                    conflict.getMessage());
             return topology;
         }
     }

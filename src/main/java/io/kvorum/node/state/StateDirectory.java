@@ -46,7 +46,7 @@ public final class StateDirectory {
             if (file.onDamage() == StateFile.OnDamage.WARN) {
                 LOG.warn("{}. {}", damage, file.withoutIt(), e);
             } else {
-                refuseOrSetAside(file, damage + ". " + e.getMessage(), e);
+                refuseOrSetAside(file, damage + " (" + e.getMessage() + ")", e);
             }
             return Optional.empty();
         }

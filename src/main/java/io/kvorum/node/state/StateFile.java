@@ -21,7 +21,7 @@ public record StateFile<T>(
     /** The last known member list. */
     public static final StateFile<Topology> TOPOLOGY = memberList(
             "cluster.json",
-            "The node will get a new list from its peers. If no peers are configured, use --join <member>");
+            "The node will then get the member list from its peers. If no peers are configured, use --join <member>");
 
     /**
      * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
@@ -44,7 +44,7 @@ public record StateFile<T>(
             VoterCodec::encode,
             VoterCodec::state,
             "The node will rebuild the file. No action is needed unless conditional writes fail;"
-                    + " in that case, follow the advice from \"kvorum cluster status\"");
+                    + " in that case, run \"kvorum cluster status\" and follow its instructions");
 
     /** The settings by which the keys in the directory were spread over the cluster. */
     static final StateFile<Placement> PLACEMENT = dispensable(

@@ -175,7 +175,7 @@ class WatchRoutesTest {
         serve();
         assertRefused(
                 api.send("GET", WATCH + "&limit=5"), 400, "Valid parameters: watch, state, since, prefix, values");
-        assertRefused(api.send("GET", "/kv/k?watch&prefix=a"), 400, "either a key or a \"prefix\"");
+        assertRefused(api.send("GET", "/kv/k?watch&prefix=a"), 400, "either a key or a prefix");
         assertRefused(api.send("GET", "/kv/k?watch&wait=1s"), 400, "\"wait\" is not known");
         assertRefused(api.send("GET", "/kv?watch=yes"), 400, "true or false");
         assertRefused(api.send("GET", "/kv?state=true"), 400, "\"state\" is not known");

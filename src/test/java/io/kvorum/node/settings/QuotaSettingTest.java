@@ -35,9 +35,9 @@ class QuotaSettingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cache                 | a list of prefix=limit pairs
-            a=2GB                 | "2GB" for the prefix "a"
+            a=2GB                 | ("2GB") for the prefix "a"
             a=-1                  | a size such as 2GiB or a percentage
-            a=101%                | at most 100%
+            a=101%                | between 0% and 100%
             a=9999999999999999TiB | 1024TiB
             a=1,a=2               | two quotas for the prefix "a"
             """)
