@@ -78,7 +78,11 @@ final class CertificateFaults {
         String remedy = avoidable.containsAll(some)
                 ? ". Reissue the certificate, or authenticate all nodes with access.clusterSecretFile instead"
                 : ". Reissue the certificate";
-        return String.join(", and ", some) + (some.stream().anyMatch(avoidable::contains) ? remedy : "");
+        int last = some.size() - 1;
+        String list = last < 2
+                ? String.join(", and ", some)
+                : String.join(", ", some.subList(0, last)) + ", and " + some.get(last);
+        return list + (some.stream().anyMatch(avoidable::contains) ? remedy : "");
     }
 
     List<String> all() {

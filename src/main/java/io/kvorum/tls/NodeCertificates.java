@@ -182,8 +182,9 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private String description() {
         return held().entrySet().stream()
                 .map(file -> file.getKey().name() + " contains "
-                        + file.getValue().stream().map(Certificates::describe).collect(Collectors.joining(", "))
-                        + ", valid until " + firstEnd(file.getValue()))
+                        + file.getValue().stream().map(Certificates::describe).collect(Collectors.joining(" and "))
+                        + (file.getValue().size() == 1 ? ", valid until " : ", all valid until at least ")
+                        + firstEnd(file.getValue()))
                 .collect(Collectors.joining("; "));
     }
 

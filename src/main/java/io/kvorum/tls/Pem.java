@@ -40,7 +40,7 @@ public final class Pem {
                             .generateCertificate(new ByteArrayInputStream(block.bytes())));
                 } catch (CertificateException | IllegalArgumentException damaged) {
                     throw file.unusable(
-                            "certificate number " + (certificates.size() + 1) + " is corrupt; copy the file again");
+                            "certificate #" + (certificates.size() + 1) + " is corrupt; copy the file again");
                 }
             }
         }
@@ -83,7 +83,7 @@ public final class Pem {
             };
         } catch (GeneralSecurityException | RuntimeException unreadable) {
             // Without the cause: a parser may quote what it read.
-            throw file.unusable("its " + key.label + " block is corrupt, or is not a P-256, P-384 or RSA key");
+            throw file.unusable("its " + key.label + " block is corrupt or does not contain a P-256, P-384 or RSA key");
         }
     }
 

@@ -180,7 +180,7 @@ public final class Trust extends X509ExtendedTrustManager {
             return new RefusedCertificateException(chain[0], HandshakeFailures.reason(failure), failure);
         }
         for (int i = 0; i < chain.length; i++) {
-            String who = i == 0 ? "it" : "its CA " + Certificates.describe(chain[i]);
+            String who = i == 0 ? "it" : "its CA certificate " + Certificates.describe(chain[i]);
             try {
                 chain[i].checkValidity();
             } catch (CertificateExpiredException late) {
@@ -192,7 +192,7 @@ public final class Trust extends X509ExtendedTrustManager {
         }
         for (X509Certificate authority : expired) {
             if (Stream.of(chain).anyMatch(link -> Certificates.isSignedBy(link, authority))) {
-                return expired(chain[0], "its CA " + Certificates.describe(authority), authority);
+                return expired(chain[0], "its CA certificate " + Certificates.describe(authority), authority);
             }
         }
         return new RefusedCertificateException(

@@ -15,11 +15,10 @@ public record Dot(String actor, long counter) implements Comparable<Dot> {
     public Dot {
         Objects.requireNonNull(actor, "actor");
         if (actor.isEmpty()) {
-            throw new IllegalArgumentException("a write ID must name the node that made the write");
+            throw new IllegalArgumentException("a write ID has an empty node name");
         }
         if (counter < 1) {
-            throw new IllegalArgumentException(
-                    "the counter of write ID " + actor + ":" + counter + " must be at least 1");
+            throw new IllegalArgumentException("write ID " + actor + ":" + counter + " has a counter below 1");
         }
     }
 

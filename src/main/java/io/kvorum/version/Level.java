@@ -7,12 +7,12 @@ package io.kvorum.version;
  * <p>Levels are added at the end, and never changed: directories and members tell their numbers.
  */
 public enum Level {
-    RELEASED(1, "The formats of the first release"),
-    ATTRIBUTES(2, "Stored data can carry metadata, and nodes preserve metadata that they do not recognize"),
-    LISTS_AND_EXPIRY(3, "Keys can be listed in order, values can expire, and a value can be a JSON document"),
-    CONDITIONAL_WRITES(4, "Replicas run Paxos rounds for conditional writes and linearizable reads"),
-    PROMISE_FLOOR(5, "Keys used in conditional writes are now purged sooner after expiry or deletion"),
-    RETRYABLE_WRITES(6, "Writes can have an ID, which makes them safe to retry");
+    RELEASED(1, "nodes use the formats of the first release"),
+    ATTRIBUTES(2, "stored data can carry metadata, and nodes preserve metadata that they do not recognize"),
+    LISTS_AND_EXPIRY(3, "keys can be listed in order, values can expire, and JSON documents can be stored"),
+    CONDITIONAL_WRITES(4, "conditional writes and linearizable reads are available"),
+    PROMISE_FLOOR(5, "deleted and expired keys are purged sooner if they were used in conditional writes"),
+    RETRYABLE_WRITES(6, "writes can have an ID, which makes them safe to retry");
 
     private final int number;
     private final String added;
@@ -27,7 +27,7 @@ public enum Level {
         return number;
     }
 
-    /** What the level added, in a sentence for people. */
+    /** What the level added, as a clause for people. */
     public String added() {
         return added;
     }

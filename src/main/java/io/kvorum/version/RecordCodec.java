@@ -65,7 +65,7 @@ public final class RecordCodec {
 
     private static Record decode(byte[] line, boolean checkSpelling) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("The checksum of a " + line.length + "-byte record does not match");
+            throw MalformedRecordException.checksum("Checksum mismatch in a " + line.length + "-byte record");
         }
         Record plain = PlainLine.recordOrNull(line);
         if (plain != null) {

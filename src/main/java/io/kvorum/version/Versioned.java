@@ -60,14 +60,14 @@ public final class Versioned {
         for (Sibling sibling : sorted) {
             if (!context.covers(sibling.dot())) {
                 throw new IllegalArgumentException(
-                        "Write " + sibling.dot() + " is newer than the record's vector clock " + context);
+                        "write " + sibling.dot() + " is newer than the record's vector clock " + context);
             }
         }
         if (sorted.size() > 1) {
             Set<Dot> dots = new HashSet<>();
             for (Sibling sibling : sorted) {
                 if (!dots.add(sibling.dot())) {
-                    throw new IllegalArgumentException("Two siblings have the same write id " + sibling.dot());
+                    throw new IllegalArgumentException("two values have the same write ID " + sibling.dot());
                 }
             }
         }

@@ -39,9 +39,9 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(
                     FailureCode.ID_TOO_OLD,
-                    "This attempt was not applied because its validity period (\"window\") ended "
+                    "This attempt was not applied because the time range given in \"window\" ended "
                             + (time.millis() - to.millis())
-                            + " ms ago. Retry with a later \"window\" that does not overlap the previous one");
+                            + " ms ago. Retry with a later, non-overlapping range");
         }
     }
 

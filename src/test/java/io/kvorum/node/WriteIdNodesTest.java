@@ -97,7 +97,7 @@ class WriteIdNodesTest {
             DELETE | /kv/k?id=5-c&done=5                      | 400 | must be earlier
             DELETE | /kv/k?id=5-c&window=4-9                  | 400 | must start at or after
             DELETE | /kv/k?id=5-c&window=9-9                  | 400 | two Unix times in milliseconds
-            DELETE | /kv/late?id=5-c&window=5-9               | 503 | validity period ("window") ended
+            DELETE | /kv/late?id=5-c&window=5-9               | 503 | time range given in "window" ended
             POST   | /kv?id=1763846033123-all                 | 400 | each item
             """)
     void an_unusable_id_is_explained(String method, String target, int status, String detail) {

@@ -61,7 +61,7 @@ class AuthoritiesTest {
                         .forNodes()
                         .refusalOfServer(List.of(caller.getCertificate()), "a trusted CA")
                         .orElseThrow())
-                .contains("its CA CN=ended", "expired at");
+                .contains("its CA certificate CN=ended", "expired at");
     }
 
     @Test

@@ -144,7 +144,7 @@ class IdentityTest {
         refused(certificate, "\n", "empty");
         refused(new String(own.getCertificate().getEncoded(), UTF_8), key, "-inform der");
         refused(certificate + certificate.substring(0, 99), key, "block is truncated");
-        refused(certificate + block("CERTIFICATE", new byte[9]), key, "number 2 is corrupt");
+        refused(certificate + block("CERTIFICATE", new byte[9]), key, "certificate #2 is corrupt");
     }
 
     private static void refused(String certificates, String key, String why) {

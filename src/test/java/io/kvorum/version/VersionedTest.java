@@ -147,7 +147,7 @@ class VersionedTest {
                 .hasMessageContaining("is newer than the record's vector clock");
         assertThatThrownBy(() -> Versioned.of(A1.context(), List.of(sibling, sibling)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("the same write id");
+                .hasMessageContaining("the same write ID");
     }
 
     @Test
@@ -182,6 +182,6 @@ class VersionedTest {
         assertThat(many.merge(withoutOne, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         assertThat(withoutOne.merge(many, ConflictPolicy.SIBLINGS)).isEqualTo(withoutOne);
         siblings.add(siblings.get(0));
-        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("the same write id a0:1");
+        assertThatThrownBy(() -> Versioned.of(seen, siblings)).hasMessageContaining("the same write ID a0:1");
     }
 }

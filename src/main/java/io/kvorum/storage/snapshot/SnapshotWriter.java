@@ -94,8 +94,7 @@ public final class SnapshotWriter {
         long usable = SegmentWriter.usableBytes(disk);
         if (usable < expectedBytes) {
             throw new DiskFullException(
-                    "Not enough disk space (the snapshot needs about " + expectedBytes + " bytes, " + usable
-                            + " available)",
+                    "Not enough disk space (about " + expectedBytes + " bytes needed, " + usable + " bytes available)",
                     null);
         }
         SnapshotWriter writer = new SnapshotWriter(disk, disk.open(TEMPORARY_FILE));

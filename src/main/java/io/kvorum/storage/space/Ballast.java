@@ -98,8 +98,8 @@ public final class Ballast {
     }
 
     private void failed(Throwable cause) {
-        notices.accept("The reserve file \"" + FILE + "\" could not be written (" + cause.getMessage()
-                + "). The node will try again in a few minutes");
+        notices.accept("Cannot reserve emergency disk space in the file \"" + FILE
+                + "\"; will retry in a few minutes. Cause: " + cause.getMessage());
         checkAfter(RETRY_MILLIS);
     }
 

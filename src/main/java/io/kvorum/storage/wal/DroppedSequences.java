@@ -30,8 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied. The node cannot determine its outcome because"
-                            + " too many writes have failed recently");
+                    "The write may or may not have been applied. So many writes have failed recently that the node"
+                            + " can no longer tell which ones succeeded");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

@@ -106,7 +106,7 @@ public final class SegmentScanner implements AutoCloseable {
     private void accept() {
         try {
             if (!lines.whole()) {
-                throw MalformedRecordException.content("a line is cut off or too long");
+                throw MalformedRecordException.content("a line is truncated or too long");
             }
             if (lines.offset() == 0) {
                 header(WalFormat.Header.parse(lines.line()));
@@ -152,7 +152,7 @@ public final class SegmentScanner implements AutoCloseable {
         } else if (!headerRead) {
             corrupt("the header had already been fsynced");
         } else if (damagedCommitSeen) {
-            corrupt("a later write at byte " + lines.offset() + " shows that the data had been fsynced");
+            corrupt("the data had been fsynced before a later record was written at byte " + lines.offset());
         }
         if (damage == null || skips.isSalvaging()) {
             sink.accept(record);
@@ -182,7 +182,7 @@ public final class SegmentScanner implements AutoCloseable {
         damaged(
                 batchStart,
                 commit.number() == expected
-                        ? "batch " + expected + " does not match its commit line"
+                        ? "batch " + expected + " does not match its commit marker"
                         : "expected commit " + expected + ", got commit " + commit.number());
         skips.place(damage.toString());
         commitAfterDamage(commit);
@@ -219,7 +219,7 @@ public final class SegmentScanner implements AutoCloseable {
         if (lines.end() == 0) {
             endsTooSoon("the file is empty");
         } else if (damage == null && batchRecords > 0) {
-            endsTooSoon("the last batch has no commit line");
+            endsTooSoon("the last batch has no commit marker");
         }
     }
 

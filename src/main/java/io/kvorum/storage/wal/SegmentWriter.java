@@ -132,7 +132,7 @@ public final class SegmentWriter {
     private <T> T unlessBroken(Work<T> work) throws IOException {
         if (broken != null) {
             throw new IOException(
-                    "The write-ahead log is unusable after an earlier error: " + broken.getMessage(), broken);
+                    "The write-ahead log is unusable because of an earlier error. " + broken.getMessage(), broken);
         }
         try {
             return work.run();

@@ -47,7 +47,7 @@ public final class SkipLog {
         }
         byte[] line = lines.line();
         if (line.length == 0) {
-            place(file + ", bytes " + lines.offset() + ".." + lines.end());
+            place(file + " at bytes " + lines.offset() + ".." + lines.end());
             return;
         }
         long before = skipped;
@@ -66,8 +66,8 @@ public final class SkipLog {
     private void bytes(String file, long offset, byte[] line, int from, int to) {
         if (from < to) {
             String key = keyOf(line, from);
-            place(file + ", bytes " + (offset + from) + ".." + (offset + to)
-                    + (key == null ? "" : ", key \"" + key + "\""));
+            place(file + " at bytes " + (offset + from) + ".." + (offset + to)
+                    + (key == null ? "" : " (key \"" + key + "\")"));
         }
     }
 

@@ -51,9 +51,10 @@ public final class TailRepair {
      */
     public SegmentWriter repair(SegmentScanner last, long lastCommit, boolean proven) throws IOException {
         if (!last.headerRead()) {
-            notices.add("Removed " + last.name() + " because the node went down while creating it ("
+            notices.add("Removed " + last.name() + ", which was incomplete ("
                     + last.damage().reason()
-                    + "). No acknowledged writes were lost, unless the disk corrupted the file");
+                    + ") because the node went down while creating it."
+                    + " No acknowledged writes were lost, unless the disk corrupted the file");
             disk.delete(last.name());
             Durable.syncDirectory(disk);
             return create(last.segment(), lastCommit);
@@ -97,8 +98,8 @@ public final class TailRepair {
         WalFormat.Commit closing = last.closingCommit();
         String kept = closing == null
                 ? ""
-                : ", keeping " + closing.records() + (closing.records() == 1 ? " record" : " records")
-                        + " of the incomplete batch";
+                : ", and recovered " + closing.records() + (closing.records() == 1 ? " record" : " records")
+                        + " from the incomplete batch";
         notices.add("Truncated " + last.name() + " at byte " + last.goodEnd() + " after an interrupted write" + kept
                 + ". "
                 + (settings.fsync() == FsyncPolicy.ALWAYS

@@ -254,7 +254,8 @@ class TlsPortTest {
         files.certificates.checkDates();
 
         assertThat(ask(kept, "")).isEqualTo("nobody");
-        assertThat(refusalOf(shop, "TLSv1.3")).contains("CN=shop", "its CA CN=Authority brief", "expired at");
+        assertThat(refusalOf(shop, "TLSv1.3"))
+                .contains("CN=shop", "its CA certificate CN=Authority brief", "expired at");
         assertThat(ask(tls(authority.context(authority.client("till")), "TLSv1.3"), ""))
                 .isEqualTo("client till");
     }

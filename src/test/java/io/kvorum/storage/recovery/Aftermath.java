@@ -132,7 +132,7 @@ final class Aftermath {
 
     private static String kind(String notice) {
         if (notice.startsWith("Truncated wal-")) {
-            return notice.contains(" of the incomplete batch")
+            return notice.contains(" from the incomplete batch")
                     ? "a torn batch is cut behind its first records"
                     : "a torn batch is cut as a whole";
         }

@@ -173,7 +173,7 @@ class SalvageTest {
                     damaged.get(name)[at] ^= 1;
                     StorageRig salvaged = salvage(FaultyDisk.holding(damaged));
                     salvaged.journal.checkAgainst(salvaged.engine);
-                    assertThat(salvaged.notices).singleElement().asString().contains(name + ", bytes ");
+                    assertThat(salvaged.notices).singleElement().asString().contains(name + " at bytes ");
                 }
             }
         }

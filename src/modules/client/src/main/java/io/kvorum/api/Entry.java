@@ -64,7 +64,7 @@ public final class Entry {
     public Value value() {
         if (siblings.isEmpty()) {
             throw new IllegalStateException(
-                    "This entry has no value, because its ListOptions or WatchOptions did not request values");
+                    "This entry has no value because the list or watch call did not request values");
         }
         if (siblings.size() > 1) {
             throw new IllegalStateException("The key has " + siblings.size()

@@ -47,7 +47,8 @@ final class Failures {
                                 + " or may not have been applied",
                         null,
                         cause)
-                : new UnavailableException(INTERRUPTED, "The thread was interrupted; nothing was applied", null, cause);
+                : new UnavailableException(
+                        INTERRUPTED, "The thread was interrupted; no changes were made", null, cause);
     }
 
     static boolean is(Throwable failure, FailureCode code) {

@@ -84,7 +84,7 @@ public final class WriteOptions {
 
     DeleteOptions forDelete() {
         if (setsExpiry() || options.ifNoneMatch() != null) {
-            throw new IllegalArgumentException("A delete cannot set an expiry or use ifAbsent()");
+            throw new IllegalArgumentException("A TTL, an expiry time or ifAbsent() cannot be used with a delete");
         }
         return new DeleteOptions(options.w(), options.timeout(), options.context(), options.ifMatch());
     }

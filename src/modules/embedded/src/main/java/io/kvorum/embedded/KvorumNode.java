@@ -235,8 +235,8 @@ public final class KvorumNode implements AutoCloseable {
             }
             if (!config.http().listens()) {
                 throw new IllegalArgumentException(
-                        PORT + " must be between 0 and 65535, got -1. HTTP cannot be disabled, because clients have"
-                                + " no other way to reach this node");
+                        PORT + " must be between 0 and 65535, got -1. An embedded node cannot run with HTTP disabled,"
+                                + " because clients would have no way to reach it");
             }
             return config;
         }

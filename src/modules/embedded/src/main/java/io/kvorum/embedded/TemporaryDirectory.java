@@ -20,7 +20,7 @@ final class TemporaryDirectory {
             return Files.createTempDirectory("kvorum-");
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Cannot create a directory in java.io.tmpdir (" + e + "); set the node's dataDir instead", e);
+                    "Cannot create a temporary data directory (" + e + "). Check java.io.tmpdir, or set dataDir", e);
         }
     }
 

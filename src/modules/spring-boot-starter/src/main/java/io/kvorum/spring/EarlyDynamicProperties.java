@@ -38,8 +38,8 @@ final class EarlyDynamicProperties implements InstantiationAwareBeanPostProcesso
         for (String registrar : beans.getBeanNamesForType(DynamicPropertyRegistrar.class, true, false)) {
             if (beans.isCurrentlyInCreation(registrar)) {
                 LOG.warn(
-                        "The DynamicPropertyRegistrar {} runs too late to configure the Kvorum client, because it"
-                                + " depends on that client",
+                        "The DynamicPropertyRegistrar \"{}\" cannot configure the Kvorum client because it depends on"
+                                + " the client, which is therefore created first",
                         registrar);
                 return;
             }

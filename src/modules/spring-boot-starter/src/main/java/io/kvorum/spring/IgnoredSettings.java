@@ -45,8 +45,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
             LOG.warn("The properties under kvorum.cache have no effect until you set kvorum.cache.enabled=true");
         }
         if (isTrue("kvorum.cache.enabled") && isSet("spring.cache.redis")) {
-            LOG.warn("The properties under spring.cache.redis have no effect on caches in"
-                    + " Kvorum. Move them to kvorum.cache");
+            LOG.warn("The properties under spring.cache.redis have no effect on Kvorum caches."
+                    + " Move them to kvorum.cache");
         }
         if (beansOf(KvorumAutoConfiguration.class).findAny().isEmpty()) {
             reportSettingsOfClient();
@@ -61,8 +61,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(
-                    "The application declares its own Kvorum bean, so the starter ignores the following: {}."
-                            + " Apply this configuration in that bean, or replace the bean with a"
+                    "The application declares its own Kvorum bean, so the starter ignores this configuration: {}."
+                            + " Configure the client directly in your Kvorum bean, or replace that bean with a"
                             + " KvorumBuilderCustomizer",
                     String.join(", ", ignored));
         }

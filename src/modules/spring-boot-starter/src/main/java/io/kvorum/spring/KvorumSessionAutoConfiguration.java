@@ -35,8 +35,8 @@ public final class KvorumSessionAutoConfiguration {
             Kvorum kv, KvorumProperties properties, ApplicationContext context) {
         SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
                 .ifPresent(remedy -> {
-                    throw new IllegalStateException(
-                            remedy + ". If you do not want sessions in Kvorum, set kvorum.session.enabled=false");
+                    throw new IllegalStateException("Sessions cannot be stored in Kvorum because " + remedy
+                            + ". If you do not want to use Kvorum for sessions, set kvorum.session.enabled=false");
                 });
         KvorumSessionRepository repository = new KvorumSessionRepository(
                 kv,

@@ -49,10 +49,11 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "The client connects to the default {}, not to an embedded node ({})."
+                    "{} is not set, so the client will connect to the default address instead of the embedded {} {}."
                             + " To use an embedded node, move its bean to a @TestConfiguration, "
                             + "or declare a KvorumConnectionDetails bean with its URL",
                     ENDPOINTS,
+                    nodes.size() == 1 ? "node" : "nodes",
                     String.join(", ", nodes));
         }
         return chosen.stream()

@@ -20,7 +20,7 @@ final class SessionRequirements extends SpringBootCondition {
         return remedy.map(ConditionOutcome::noMatch).orElseGet(ConditionOutcome::match);
     }
 
-    /** The remedy for the first thing that is missing. */
+    /** The first thing that is missing, as a clause that follows "because", and its remedy. */
     static Optional<String> unmet(Environment environment, ClassLoader classLoader) {
         if (!ClassUtils.isPresent("org.springframework.session.SessionRepository", classLoader)) {
             return Optional.of("Spring Session is not on the class path. Add the dependency"
@@ -31,11 +31,11 @@ final class SessionRequirements extends SpringBootCondition {
         // not all count.
         if (Stream.of(KvorumSessionAutoConfiguration.OF_BOOT_3, KvorumSessionAutoConfiguration.OF_BOOT_4)
                 .noneMatch(name -> ClassUtils.isPresent(name, classLoader))) {
-            return Optional.of("The session module of Spring Boot 4 is not on the class path. Add the dependency"
+            return Optional.of("the Spring Boot 4 session module is not on the class path. Add the dependency"
                     + " org.springframework.boot:spring-boot-session");
         }
         if (namespace(environment).isEmpty()) {
-            return Optional.of("No session namespace is configured. Set spring.application.name or"
+            return Optional.of("no session namespace is configured. Set spring.application.name or"
                     + " kvorum.session.namespace. Applications that use the same namespace share sessions, and"
                     + " therefore logins");
         }

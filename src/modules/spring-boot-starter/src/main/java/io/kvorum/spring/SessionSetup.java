@@ -86,14 +86,15 @@ final class SessionSetup {
         for (String prefix : List.of("spring.session.redis.", "spring.session.data.redis.")) {
             REDIS_PROPERTIES.forEach((name, remedy) -> {
                 if (!property(prefix + name).isEmpty()) {
-                    LOG.warn("{}{} has no effect on sessions in Kvorum. {}", prefix, name, remedy);
+                    LOG.warn("{}{} has no effect when sessions are stored in Kvorum. {}", prefix, name, remedy);
                 }
             });
         }
         for (String bean : List.of("springSessionDefaultRedisSerializer", "springSessionConversionService")) {
             if (context.containsBean(bean) && context.getBeanNamesForType(SessionSerializer.class).length == 0) {
                 LOG.warn(
-                        "The bean {} has no effect on sessions in Kvorum. Declare a SessionSerializer bean instead",
+                        "The bean {} has no effect when sessions are stored in Kvorum."
+                                + " Declare a SessionSerializer bean instead",
                         bean);
             }
         }

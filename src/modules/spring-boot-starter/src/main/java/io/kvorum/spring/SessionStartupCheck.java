@@ -43,16 +43,17 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
         }
         if (context.getEnvironment().getProperty("kvorum.session.events.enabled", Boolean.class, false)) {
             throw new IllegalStateException(
-                    "kvorum.session.events.enabled is true, but sessions are not stored in Kvorum. " + remedy());
+                    "kvorum.session.events.enabled is true, but sessions will not be stored in Kvorum because "
+                            + reason());
         }
         if (enabled != null) {
             // No failure, because such an application did start with 0.3.0.
-            LOG.error("kvorum.session.enabled is true, but sessions are not stored in Kvorum. {}", remedy());
+            LOG.error("kvorum.session.enabled is true, but sessions will not be stored in Kvorum because {}", reason());
         } else if (hasSessionProperties() || isWebFluxWithoutStore()) {
             LOG.warn(
-                    "Sessions are not stored in Kvorum. {}. If you do not want sessions in Kvorum, set"
-                            + " kvorum.session.enabled=false",
-                    remedy());
+                    "Sessions will not be stored in Kvorum because {}. If you do not want to use Kvorum for sessions,"
+                            + " set kvorum.session.enabled=false",
+                    reason());
         }
     }
 
@@ -87,15 +88,20 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                 "org.springframework.session.ReactiveSessionRepository");
     }
 
-    private String remedy() {
-        if (!otherStores().isEmpty()) {
-            return "The application has another session store (" + String.join(", ", otherStores())
-                    + "). Remove that store's bean, or the annotation that declares it, such as"
-                    + " @EnableRedisHttpSession";
+    /** A clause that follows "because", and the remedy. */
+    private String reason() {
+        List<String> others = otherStores();
+        if (others.size() == 1) {
+            return "the application already has a session repository bean (" + others.get(0)
+                    + "). Remove that bean, or the annotation that declares it, such as @EnableRedisHttpSession";
+        }
+        if (!others.isEmpty()) {
+            return "the application already has session repository beans (" + String.join(", ", others)
+                    + "). Remove those beans, or the annotations that declare them, such as @EnableRedisHttpSession";
         }
         return SessionRequirements.unmet(context.getEnvironment(), context.getClassLoader())
-                .orElse("Check that this is a servlet or WebFlux application, and that it has no other session store"
-                        + " or custom webSessionManager bean");
+                .orElse("the session auto-configuration was not applied. Check that this is a servlet or WebFlux"
+                        + " application, and that it has no other session store or custom webSessionManager bean");
     }
 
     static List<String> beans(ApplicationContext context, String... types) {

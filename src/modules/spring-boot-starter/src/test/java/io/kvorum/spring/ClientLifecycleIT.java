@@ -235,6 +235,6 @@ class ClientLifecycleIT {
                         .contains(
                                 "Add spring-boot-starter-actuator",
                                 "set kvorum.cache.enabled=true",
-                                "starter ignores the following: kvorum.endpoints, kvorum.timeout. Apply"));
+                                "starter ignores this configuration: kvorum.endpoints, kvorum.timeout. Configure"));
     }
 }

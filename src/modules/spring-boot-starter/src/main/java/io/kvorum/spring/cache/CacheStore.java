@@ -185,7 +185,7 @@ final class CacheStore {
                     if (code.endsWith("too_large")) {
                         log.skipped("skipped an oversized value", failure);
                     } else if (code.equals(QUOTA_EXCEEDED)) {
-                        log.skipped("skipped a value because of a storage quota", failure);
+                        log.skipped("could not store a value because a storage quota was reached", failure);
                     } else if (NO_ROOM.contains(code)) {
                         log.skipped("could not store a value", failure);
                     } else {

@@ -69,7 +69,7 @@ final class JavaCacheSerializer implements CacheSerializer {
     public Object deserialize(String cacheName, byte[] bytes) throws IOException {
         Read read = read(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length));
         if (read.fingerprint() != ByteBuffer.wrap(bytes).getLong()) {
-            throw new InvalidClassException("the entry was cached with a different version of its classes");
+            throw new InvalidClassException("a class has changed since the value was cached");
         }
         return read.value();
     }

@@ -87,7 +87,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         try {
             return Optional.of(CacheKeys.of(key));
         } catch (IllegalArgumentException e) {
-            log.skipped("skipped a value with an unusable key", e);
+            log.skipped("was bypassed because the key cannot be used", e);
             return Optional.empty();
         }
     }

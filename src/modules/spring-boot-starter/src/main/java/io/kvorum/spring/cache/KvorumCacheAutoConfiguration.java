@@ -108,12 +108,14 @@ public final class KvorumCacheAutoConfiguration {
                 Assert.state(
                         !beansOf(CacheAspectSupport.class, context).isEmpty(),
                         but + "caching is off. Add @EnableCaching to a configuration class");
+                List<String> managers = beansOf(CacheManager.class, context);
                 Assert.state(
                         context.getBeanProvider(CacheManager.class).stream()
                                 .anyMatch(manager -> AopUtils.getTargetClass(manager) == KvorumCacheManager.class),
-                        but + "the application declares its own cache manager ("
-                                + String.join(", ", beansOf(CacheManager.class, context))
-                                + "). Remove that bean or the property");
+                        but + "the application declares its own cache manager "
+                                + (managers.size() == 1 ? "bean" : "beans") + " (" + String.join(", ", managers)
+                                + "). Remove " + (managers.size() == 1 ? "that bean" : "those beans")
+                                + ", or unset the property");
             };
         }
     }

@@ -73,14 +73,14 @@ final class ConfigImporter implements ApplicationListener<SpringApplicationEvent
         } catch (UnavailableException e) {
             problem = e.getMessage() + ". Check kvorum.endpoints";
         } catch (KvorumException e) {
-            problem = e.getMessage() + ". Check kvorum.endpoints, and make sure that the account has permission"
-                    + " to read " + String.join(" and ", names);
+            problem = e.getMessage() + ". Make sure that the account has permission to read \""
+                    + String.join("\" and \"", names) + "\", and that kvorum.endpoints is correct";
         }
         if (!location.isOptional()) {
             throw new IllegalStateException(location + " cannot be imported. " + problem
                     + ". To make the import optional, use \"optional:" + location + "\"");
         }
-        log.warn("Starting without the import \"" + location + "\". " + problem);
+        log.warn("Starting without the import \"" + location + "\", which could not be loaded. " + problem);
         return List.of();
     }
 }

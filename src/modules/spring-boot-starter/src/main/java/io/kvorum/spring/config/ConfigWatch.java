@@ -172,7 +172,7 @@ final class ConfigWatch implements AutoCloseable {
         thread.shutdownNow();
         try (kv) {
             if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A configuration refresh is still running at shutdown");
+                LOG.warn("Shutting down even though a configuration refresh is still running");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
@@ -27,11 +28,12 @@ final class DeletedProperties {
                             .ifPresent(fresh -> deleted.forEach(name -> reset(bean.getInstance(), fresh, name)));
                 }
             } catch (RuntimeException e) {
+                String list = deleted.stream().map(Object::toString).collect(Collectors.joining(", "));
                 LOG.warn(
-                        "The bean {} may keep the old values of deleted properties until the application restarts."
-                                + " Deleted properties: {}",
+                        "Cannot reset deleted properties ({}) in the bean {}, so it may keep the old values until"
+                                + " the application restarts",
+                        ImportedProperties.printable(list),
                         bean.getName(),
-                        ImportedProperties.printable(deleted),
                         e);
             }
         });

@@ -99,8 +99,8 @@ final class ImportedProperties extends MapPropertySource {
             Page page = kv.list(ListOptions.prefix(resource.prefix).values().after(after));
             Assert.state(
                     !page.isPartial(),
-                    () -> resource + " cannot be imported: permission denied for some keys. Grant read:"
-                            + resource.prefix + " to the account");
+                    () -> resource + " cannot be imported: permission denied for some keys. Grant the account the"
+                            + " permission \"read:" + resource.prefix + "\"");
             entries.addAll(page.entries());
             after = page.next().orElse(null);
         } while (after != null);
@@ -118,8 +118,8 @@ final class ImportedProperties extends MapPropertySource {
             if (READ_BEFORE_IMPORT.stream().anyMatch(property::startsWith)) {
                 throw unusable(
                         entry,
-                        "profiles and imports are resolved before Kvorum is read. Set this property in the"
-                                + " application's own configuration");
+                        "profiles and imports are resolved before any keys are loaded from Kvorum. Set this property"
+                                + " in the application's own configuration");
             }
             if (properties.put(property, text(entry)) != null) {
                 throw unusable(

@@ -53,9 +53,10 @@ public final class JavaSerializer {
                 int count = out.notSerializable.size();
                 String names = String.join(", ", out.notSerializable);
                 String fault = count == 1
-                        ? "the class " + names + " does not implement java.io.Serializable. It"
-                        : count + " classes do not implement java.io.Serializable (" + names + "). They";
-                refusals.add(fault + " must be Serializable and allowed by " + property);
+                        ? "the class " + names + " does not implement java.io.Serializable. Make it"
+                        : count + " classes do not implement java.io.Serializable (" + names + "). Make them";
+                refusals.add(fault + " serializable, and check that " + property + " includes "
+                        + (count == 1 ? "it" : "them"));
             }
             if (!refusals.isEmpty()) {
                 throw new InvalidClassException(String.join(". Also, ", refusals));

@@ -64,7 +64,7 @@ final class KnownSessions {
         SessionData data = session.data();
         boolean fits = attributeBytes + weight(data) <= maxAttributeBytes;
         if (!fits) {
-            warnOnce("Some events will omit session attributes");
+            warnOnce("Some session events will not include the session's attributes");
         }
         SessionData kept = new SessionData(
                 data.created(), data.accessed(), data.timeout(), fits ? data.attributes() : Map.of(), Optional.empty());
@@ -120,7 +120,7 @@ final class KnownSessions {
     private void warnOnce(String consequence) {
         if (warnings.add(consequence)) {
             LOG.warn(
-                    "{} because session tracking reached its memory limit ({} sessions)."
+                    "{} because session tracking reached its memory limit at {} sessions."
                             + " Increase kvorum.session.events.max-memory",
                     consequence,
                     sessions.size());

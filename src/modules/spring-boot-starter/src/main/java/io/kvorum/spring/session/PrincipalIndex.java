@@ -79,7 +79,7 @@ final class PrincipalIndex {
                     .map(SessionKeys::hash);
         } catch (ExpressionException | ClassCastException e) {
             LOG.warn(
-                    "A session was not indexed by user, because the principal name could not be read from the"
+                    "A session cannot be looked up by principal name because the name could not be read from the"
                             + " session attribute {}. Cause: {}",
                     String.join(" or ", login.getAttributeNames()),
                     e.toString());

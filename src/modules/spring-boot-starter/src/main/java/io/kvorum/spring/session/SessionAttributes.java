@@ -73,7 +73,7 @@ final class SessionAttributes {
         if (value != null && name.startsWith(DESTRUCTION_CALLBACK)) {
             if (!WARNED_OF_CALLBACK.getAndSet(true)) {
                 LOG.warn(
-                        "Session-scoped beans such as {} get no destroy callbacks with Spring Session."
+                        "Spring Session does not run destruction callbacks for session-scoped beans such as {}."
                                 + " Listen for SessionDestroyedEvent instead",
                         name.substring(DESTRUCTION_CALLBACK.length()));
             }

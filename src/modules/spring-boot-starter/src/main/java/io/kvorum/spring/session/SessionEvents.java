@@ -64,14 +64,14 @@ public final class SessionEvents implements AutoCloseable {
     private void onFailure(Throwable failure) {
         if (Retries.isOutage(failure)) {
             if (!warned) {
-                LOG.warn("Some session events are delayed until the cluster recovers. {}", failure.getMessage());
+                LOG.warn("Kvorum is unavailable, so some session events will be delayed. {}", failure.getMessage());
             }
             warned = true;
             reopenAfter(SECONDS_AFTER_OUTAGE);
         } else if (failure instanceof KvorumException) {
             LOG.error(
-                    "Cannot publish events for sessions that expire or change on other servers. {}. Fix this error,"
-                            + " or set kvorum.session.events.enabled=false",
+                    "Cannot publish events for sessions that expire or change on other servers. {}. If you do not"
+                            + " need session events, set kvorum.session.events.enabled=false",
                     failure.getMessage());
             reopenAfter(SECONDS_AFTER_REFUSAL);
         } else {

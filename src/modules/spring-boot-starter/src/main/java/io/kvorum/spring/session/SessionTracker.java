@@ -129,7 +129,7 @@ final class SessionTracker {
         try {
             listener.on(type, session.id(), session.data());
         } catch (RuntimeException e) {
-            LOG.error("A listener threw an exception while handling the session event {}", type, e);
+            LOG.error("A listener threw an exception while handling a session event of type {}", type, e);
         }
     }
 }
