@@ -177,7 +177,8 @@ public final class Trust extends X509ExtendedTrustManager {
             X509Certificate[] chain, String trusted, GeneralSecurityException failure) {
         boolean hasNoPath = HandshakeFailures.has(failure, CertPathBuilderException.class);
         if (!hasNoPath && !HandshakeFailures.has(failure, CertPathValidatorException.class)) {
-            return new RefusedCertificateException(chain[0], HandshakeFailures.reason(failure), failure);
+            String why = "it is not valid for this connection (" + HandshakeFailures.reason(failure) + ")";
+            return new RefusedCertificateException(chain[0], why, failure);
         }
         for (int i = 0; i < chain.length; i++) {
             String who = i == 0 ? "it" : "its CA certificate " + Certificates.describe(chain[i]);
