@@ -77,7 +77,7 @@ final class Lane<I, O> {
         if (full) {
             return Future.failedFuture(new KvorumException(
                     FailureCode.OVERLOADED,
-                    waiting.size() + " requests are already queued for this peer; try again later"));
+                    "The outgoing request queue is full (" + waiting.size() + " waiting); try again later"));
         }
         Entry<I, O> entry = new Entry<>(item, bytes, deadlineNanos, Promise.promise());
         waiting.add(entry);
@@ -125,7 +125,7 @@ final class Lane<I, O> {
             if (next.deadlineNanos() - now <= 0) {
                 next.promise()
                         .fail(new KvorumException(
-                                FailureCode.DEADLINE_EXPIRED, "The request timed out before it was sent to the peer"));
+                                FailureCode.DEADLINE_EXPIRED, "The request timed out while waiting to be sent"));
             } else {
                 bytes += next.bytes();
                 batch.add(next);

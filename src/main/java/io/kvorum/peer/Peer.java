@@ -85,10 +85,12 @@ final class Peer {
 
     /** Why no call may go to it. */
     synchronized KvorumException down() {
+        long failures = health.consecutiveFailures();
         return new KvorumException(
                 FailureCode.UNAVAILABLE,
-                "Node " + node + " at " + address + " is down (consecutive failed requests: "
-                        + health.consecutiveFailures() + "). Reconnecting in the background");
+                "Node " + node + " at " + address + " is down ("
+                        + (failures == 1 ? "the last request" : "the last " + failures + " requests")
+                        + " failed). Reconnecting in the background");
     }
 
     void answered(String sicknessOrNull) {

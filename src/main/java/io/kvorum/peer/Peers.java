@@ -262,7 +262,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onFailure(failure -> LOG.info(
-                        "Could not send the member list (epoch {}) to {}. It will be sent with the next request to"
+                        "Could not send the member list (epoch {}) to {}; will retry with the next request to"
                                 + " that node. Cause: {}",
                         current.epoch(),
                         node,
@@ -280,8 +280,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         }
         return learnFrom(address)
                 .recover(failure -> Future.failedFuture(PeerHttp.explained(
-                        "Node " + settings.self() + " cannot answer until it gets the latest member list from "
-                                + address + ", which",
+                        "Node " + settings.self() + " cannot update its member list because the node at " + address,
                         failure)))
                 .mapEmpty();
     }
@@ -410,7 +409,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                 : new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
                         "Node " + response.header(InternalHeaders.NODE) + " has a newer member list (epoch " + epoch
-                                + "), but this node could only catch up to epoch " + known);
+                                + "), and this node (epoch " + known + ") could not catch up");
     }
 
     /** Begins to learn what an answer from the address tells of members, lives and levels. */

@@ -107,7 +107,9 @@ public final class Scout {
                         placement == null ? 0 : placement.n(),
                         "Node " + node + " is at " + address);
             } catch (MalformedRecordException e) {
-                String fault = e.checksumFailed() ? "a corrupt member list" : "an unusable response. " + e.getMessage();
+                String fault = e.checksumFailed()
+                        ? "a corrupt member list"
+                        : "a response that could not be parsed (" + e.getMessage() + ")";
                 return Sighting.unanswered(address, State.UNKNOWN, "Node " + node + " sent " + fault);
             }
         }

@@ -69,7 +69,8 @@ public final class SigningWire implements Wire {
         if (problem == null || problem.code() == FailureCode.OUTCOME_UNKNOWN) {
             return "it (or a proxy) sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
         }
-        String said = "it sent the unverified reply \"" + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";
+        String said =
+                "it replied \"" + problem.getMessage().replaceAll("[^ -~]", "?") + "\" without a valid signature";
         // A failed authentication comes with its own remedy.
         return problem.code() == FailureCode.UNAUTHENTICATED ? said : said + advice;
     }

@@ -75,7 +75,8 @@ final class TlsFailures {
                                 : "its certificate belongs to " + found + ", not " + meant
                                         + ". Check the address, and that the common name is the node id or"
                                         + " tls.nodeCommonName")
-                        + ". Alternatively, give all nodes the same access.clusterSecretFile",
+                        + ". To authenticate with a shared secret instead, give all nodes the same"
+                        + " access.clusterSecretFile",
                 null);
     }
 

@@ -139,7 +139,7 @@ public final class FetchCodec {
                 if (wanted.size() == maxKeys) {
                     throw new KvorumException(
                             FailureCode.TOO_LARGE,
-                            "A replica rejected an internal batch of more than " + maxKeys
+                            "A replica rejected an internal batch that exceeded its limit of " + maxKeys
                                     + " keys (limits.batchRecords)",
                             Map.of("limit", maxKeys));
                 }
@@ -253,8 +253,8 @@ public final class FetchCodec {
         try {
             Record record = RecordCodec.decode(line);
             if (!record.key().equals(asked.key())) {
-                return Future.failedFuture(
-                        new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer returned the wrong key"));
+                return Future.failedFuture(new KvorumException(
+                        FailureCode.OUTCOME_UNKNOWN, "A replica returned a record for the wrong key"));
             }
             return Future.succeededFuture(record);
         } catch (MalformedRecordException e) {

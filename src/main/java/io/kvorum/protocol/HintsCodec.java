@@ -58,6 +58,6 @@ final class HintsCodec {
     }
 
     private static KvorumException malformed() {
-        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed list of hints");
+        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The node sent a malformed list of hints");
     }
 }

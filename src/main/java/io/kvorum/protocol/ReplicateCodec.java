@@ -67,7 +67,7 @@ public final class ReplicateCodec {
                 if (batch.size() == maxRecords) {
                     throw new KvorumException(
                             FailureCode.TOO_LARGE,
-                            "A replica rejected an internal batch of more than " + maxRecords
+                            "A replica rejected an internal batch that exceeded its limit of " + maxRecords
                                     + " records (limits.batchRecords)",
                             Map.of("limit", maxRecords));
                 }

@@ -43,7 +43,8 @@ final class ResultLines {
         if (lines.size() != expected) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The peer returned " + lines.size() + " results for " + expected + " items");
+                    "A replica returned the wrong number of results (expected " + expected + ", got " + lines.size()
+                            + ")");
         }
         return lines;
     }
@@ -83,6 +84,6 @@ final class ResultLines {
         } catch (KvorumException unreadable) {
             // Answered below, like anything else that is no result.
         }
-        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "The peer sent a malformed result");
+        return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "A replica returned a malformed result");
     }
 }

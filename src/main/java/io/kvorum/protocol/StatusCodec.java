@@ -127,7 +127,7 @@ public final class StatusCodec {
         JsonObject json = object(body);
         Long epoch = number(json, "epoch");
         if (!(json.getValue("state") instanceof String state) || epoch == null) {
-            throw MalformedRecordException.content("The node status is missing \"state\" or \"epoch\"");
+            throw MalformedRecordException.content("the status is missing \"state\" or \"epoch\"");
         }
         return new NodeStatus(
                 state,
@@ -176,7 +176,7 @@ public final class StatusCodec {
         try {
             return new JsonObject(body);
         } catch (DecodeException | ClassCastException e) {
-            throw MalformedRecordException.content("The node status is not a JSON object");
+            throw MalformedRecordException.content("the status is not a JSON object");
         }
     }
 

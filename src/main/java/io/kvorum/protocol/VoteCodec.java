@@ -139,7 +139,7 @@ public final class VoteCodec {
                 written.siblings().size() == 1
                         && written.last().isOfRound()
                         && written.promised().equals(written.maxTimestamp()),
-                "a proposal must contain exactly one write, and its timestamp must equal the promised timestamp");
+                "a proposal must contain exactly one write, with the timestamp from the prepare phase");
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null
@@ -197,7 +197,7 @@ public final class VoteCodec {
                     head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
             return Vote.failed(new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, "Another node sent an invalid response (" + e.getMessage() + ")"));
+                    FailureCode.OUTCOME_UNKNOWN, "Received an invalid response (" + e.getMessage() + ")"));
         }
     }
 

@@ -55,14 +55,18 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
         boolean inNext = next != null && new Quorum(replicas, required).isMetBy(answered::contains);
         Quorum unmet = inNext ? next : this;
         long got = unmet.replicas.stream().filter(answered::contains).count();
-        return "needed " + unmet.required + " in the " + (inNext ? "new" : "current") + " layout ("
-                + String.join(", ", unmet.replicas) + "), got " + got;
+        return "needed " + unmet.required + " of the key's replicas in the " + (inNext ? "new" : "current")
+                + " layout (" + String.join(", ", unmet.replicas) + "), got " + got;
     }
 
-    /** For messages: {@code 2 of [a, b, c]}. */
+    /** For messages: {@code 2 of the key's replicas (a, b, c)}. */
     @Override
     public String toString() {
-        return required + " of " + replicas
-                + (next == null ? "" : " in the current layout and " + next + " in the new layout");
+        String ids = "(" + String.join(", ", replicas) + ")";
+        if (next == null) {
+            return required + " of the key's replicas " + ids;
+        }
+        return required + " of the key's replicas in the current layout " + ids + " and " + next.required
+                + " in the new layout (" + String.join(", ", next.replicas) + ")";
     }
 }

@@ -116,8 +116,8 @@ final class Acquisition {
             Lease lease = new Lease(loop, key, options, written, sentNanos);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
-                        "Could not acquire the lock: the lease had expired or was about to expire when the response"
-                                + " arrived. Increase LockOptions.lease()"));
+                        "Could not acquire the lock: the request took so long that little or no time was left on the"
+                                + " lease. Increase LockOptions.lease()"));
             }
             lease.keep();
             return Future.succeededFuture(lease);

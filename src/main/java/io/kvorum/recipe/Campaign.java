@@ -111,7 +111,7 @@ final class Campaign {
         }
         if (!failure.toString().equals(loggedFailure)) {
             loggedFailure = failure.toString();
-            LOG.warn("Cannot campaign in election {}, will retry: {}", Json.encode(name), failure.getMessage());
+            LOG.warn("Cannot campaign in election {}; will retry. Cause: {}", Json.encode(name), failure.getMessage());
         }
         startAfterPause();
     }

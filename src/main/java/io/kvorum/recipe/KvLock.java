@@ -29,7 +29,7 @@ public final class KvLock implements Lock {
         this.finishBeforeClose = finishBeforeClose;
         // Code that knows only the interface of Vert.x cannot ask. A lease that is not renewed is meant to run out.
         if (lease.isRenewed()) {
-            lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost: {}", Json.encode(name), reason));
+            lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost. {}", Json.encode(name), reason));
         }
     }
 
@@ -100,7 +100,7 @@ public final class KvLock implements Lock {
     Future<Void> unlockOrLog() {
         return unlock().otherwise(failure -> {
             LOG.warn(
-                    "Failed to release the lock {}, so it may remain held until its lease expires. {}",
+                    "Failed to release the lock {}, so it may remain held until its lease expires. Cause: {}",
                     Json.encode(name),
                     failure.getMessage());
             return null;

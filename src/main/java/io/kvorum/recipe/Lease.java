@@ -186,7 +186,7 @@ final class Lease {
 
     private void retry(int attempt, Throwable failure) {
         if (isHeld()) {
-            trouble = ". " + failure.getMessage();
+            trouble = ". Last error: " + failure.getMessage();
             renewal = loop.afterAttempt(attempt, terms.lease().toMillis() / 10, () -> renew(attempt + 1));
             if (attempt >= EXTENSION_ATTEMPTS) {
                 answerExtensions(extension -> extension.fail(failure));

@@ -59,7 +59,7 @@ final class Observation {
                 tell(read.result());
             } else if (!failing) {
                 LOG.warn(
-                        "Cannot determine the leader of election {}, will retry: {}",
+                        "Cannot determine the leader of election {}; will retry. Cause: {}",
                         Json.encode(name),
                         read.cause().getMessage());
             }

@@ -93,8 +93,8 @@ final class BlockingRepair {
         } else if (verdict == Verdict.IMPOSSIBLE) {
             held.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Writing the latest value failed on " + NodeNames.listed(holders.failedNodes())
-                            + (holders.ackedBy().isEmpty() ? "" : ". The value is stored only on ")
+                    "Could not write the latest value to " + NodeNames.listed(holders.failedNodes())
+                            + (holders.ackedBy().isEmpty() ? "" : "; it is stored only on ")
                             + NodeNames.listed(holders.ackedBy())));
         }
     }

@@ -131,7 +131,7 @@ public final class Forwarder {
                         ? unlessSilent(node, call)
                         : Future.failedFuture(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,
-                                "Node " + node + " received the write and then stopped responding"));
+                                "Node " + node + " stopped responding, and may or may not have applied the write"));
             });
         }
 
@@ -173,8 +173,8 @@ public final class Forwarder {
                     inDoubt
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
-                                    "An earlier attempt may have applied the write. The retry failed: "
-                                            + why.getMessage())
+                                    "The write may or may not have been applied, because an earlier attempt was not"
+                                            + " confirmed and the retry failed. " + why.getMessage())
                             : why);
         }
 

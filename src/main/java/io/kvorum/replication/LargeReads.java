@@ -73,7 +73,7 @@ public final class LargeReads {
     public static KvorumException tooLate(long lineBytes) {
         return new KvorumException(
                 FailureCode.OVERLOADED,
-                "Timed out waiting for memory to read a record of " + lineBytes
+                "Timed out waiting for enough free memory to read a record of " + lineBytes
                         + " bytes. Reduce the number of concurrent large reads, or increase the heap");
     }
 

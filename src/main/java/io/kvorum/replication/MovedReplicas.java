@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -103,9 +104,9 @@ final class MovedReplicas {
     private void unknown() {
         answer.tryFail(new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
-                "The key moved to other replicas during the write. The write may or may not take effect: it needed"
-                        + " acknowledgements from " + quorum + ", but got "
-                        + (tally.ackedBy().isEmpty() ? "none" : "them only from " + String.join(", ", tally.ackedBy())),
+                "The key's replicas changed while the write was in progress, so the write may or may not take effect."
+                        + " It needed acknowledgements from " + quorum + ", but got "
+                        + (tally.ackedBy().isEmpty() ? "none" : "them only from " + NodeNames.listed(tally.ackedBy())),
                 Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));
     }
 }

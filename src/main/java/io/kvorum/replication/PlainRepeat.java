@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -54,8 +55,8 @@ final class PlainRepeat {
                     if (own.isReserved()) {
                         throw new KvorumException(
                                 FailureCode.KEY_RESERVED,
-                                "All writes to this key must go through Paxos, usually because it has been written"
-                                        + " conditionally");
+                                "Writes to this key require consensus (Paxos), usually because the key has been used"
+                                        + " in a conditional write");
                     }
                     Window rest = restOfWindow(request, own);
                     return barRounds(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))
@@ -115,7 +116,7 @@ final class PlainRepeat {
                 FailureCode.WRITE_QUORUM_UNAVAILABLE,
                 "A retried write requires a majority of the key's replicas (" + String.join(", ", tally.replicas())
                         + "), but "
-                        + (tally.ackedBy().isEmpty() ? "none" : "only " + String.join(", ", tally.ackedBy()))
+                        + (tally.ackedBy().isEmpty() ? "none" : "only " + NodeNames.listed(tally.ackedBy()))
                         + " responded");
     }
 

@@ -75,7 +75,7 @@ final class QuotaCheck {
         return Coordinator.guarded(() -> reads.read(read))
                 .recover(failure -> Future.failedFuture(new KvorumException(
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
-                        "Cannot read the key to check its quota. " + failure.getMessage())))
+                        "Cannot check the quota because the key could not be read. " + failure.getMessage())))
                 .map(seen -> {
                     // The round answers a repeat from its receipt, if the write since its id was issued was its own.
                     if (!isRepeat || !wasWrittenSince(request.attempt(), seen.versioned())) {

@@ -324,7 +324,7 @@ final class ReadCoordination {
             tally.failedNodes().forEach(blocking::failed);
             blocking.start().onComplete(held -> complete(met), failure -> {
                 lastFailure = failure;
-                fail("Read repair could not bring " + holders + " replicas up to date");
+                fail("The read failed because read repair could not update enough replicas (" + holders + " required)");
             });
         } else {
             complete(met);

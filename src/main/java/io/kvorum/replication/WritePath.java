@@ -187,11 +187,11 @@ final class WritePath {
 
     private static String whyReadFirst(WriteRequest request) {
         if (request.keepsExpiry()) {
-            return "A write with ttl=keep must first read the current expiry, but the read failed. ";
+            return "Cannot apply ttl=keep because the key's current expiry could not be read. ";
         }
         return request.changesEnd()
-                ? "Changing the expiry requires reading the current value, but the read failed. "
-                : "Cannot read the current value before deleting it. ";
+                ? "Cannot change the expiry because the key's current value could not be read. "
+                : "Cannot delete the key because its current value could not be read. ";
     }
 
     /** @throws KvorumException when there is no value, or more than the one that an end can belong to */

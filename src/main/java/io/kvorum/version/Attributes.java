@@ -108,7 +108,7 @@ public final class Attributes {
         byte[] fields = text.getBytes(StandardCharsets.UTF_8);
         // What looks for the end may look a little further.
         if (end(Arrays.copyOf(fields, fields.length + 3), 0, fields.length) != fields.length) {
-            throw new IllegalArgumentException("invalid record attributes: " + text);
+            throw new IllegalArgumentException("cannot parse the record attributes " + text);
         }
         return ofFields(fields, 0, fields.length);
     }

@@ -160,7 +160,7 @@ class PeersTest {
         theirs = newer;
         saving = Future.failedFuture("no room");
         assertThat(link.store(RECORD, clock.nanoTime() + 1_000_000_000L).cause())
-                .hasMessageContaining("could only catch up to epoch 1");
+                .hasMessageContaining("this node (epoch 1) could not catch up");
 
         saving = Future.succeededFuture();
         assertThat(link.store(RECORD, clock.nanoTime() + 1_000_000_000L).succeeded())

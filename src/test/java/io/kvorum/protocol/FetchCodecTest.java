@@ -55,7 +55,7 @@ class FetchCodecTest {
         String body = line + line.replace("\"a\"", "\"b/c\"");
 
         assertThat(wanted(body)).hasSize(2).isEqualTo(wanted(body.replace(":", ": ")));
-        assertThatThrownBy(() -> wanted(body + body)).hasMessageContaining("more than 3 keys");
+        assertThatThrownBy(() -> wanted(body + body)).hasMessageContaining("exceeded its limit of 3 keys");
         assertThatThrownBy(() -> wanted(line.replace("\"a\"", "\"\""))).isInstanceOf(KvorumException.class);
         assertThatThrownBy(() -> wanted(line.replace("ff", "fg"))).isInstanceOf(KvorumException.class);
         for (int length = 1; length < line.length() - 1; length++) {

@@ -24,9 +24,13 @@ class JointQuorumTest {
         assertThat(joint.isMetBy(ids("acd")::contains)).isTrue();
         assertThat(joint.isMetBy(ids("abc")::contains)).isFalse();
         assertThat(joint.isMetBy(ids("cde")::contains)).isFalse();
-        assertThat(joint).hasToString("2 of [a, b, c] in the current layout and 2 of [c, d, e] in the new layout");
-        assertThat(joint.shortfall(List.of("a", "b"))).isEqualTo("needed 2 in the new layout (c, d, e), got 0");
-        assertThat(joint.shortfall(List.of("c", "d"))).isEqualTo("needed 2 in the current layout (a, b, c), got 1");
+        assertThat(joint)
+                .hasToString(
+                        "2 of the key's replicas in the current layout (a, b, c) and 2 in the new layout (c, d, e)");
+        assertThat(joint.shortfall(List.of("a", "b")))
+                .isEqualTo("needed 2 of the key's replicas in the new layout (c, d, e), got 0");
+        assertThat(joint.shortfall(List.of("c", "d")))
+                .isEqualTo("needed 2 of the key's replicas in the current layout (a, b, c), got 1");
     }
 
     @Test

@@ -107,7 +107,8 @@ class LeaseTest {
         time.advance(LEASE / 3);
         assertThat(lease.isHeld()).isTrue();
         time.advance(1);
-        assertThat(lease.lost().result()).isEqualTo("The lease was not renewed in time. The test wants it so");
+        assertThat(lease.lost().result())
+                .isEqualTo("The lease was not renewed in time. Last error: The test wants it so");
     }
 
     @Test

@@ -142,7 +142,7 @@ class BlockingRepairTest {
         node.replicas.failFetch("node3", FailureCode.UNAVAILABLE);
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
-        assertThat(exception(read)).hasMessageContaining("could not bring 2 replicas up to date");
+        assertThat(exception(read)).hasMessageContaining("could not update enough replicas (2 required)");
         assertThat(node.time.timers()).isZero();
     }
 

@@ -100,8 +100,8 @@ public final class StartingFiles {
         if (before != null && !mayChange) {
             throw new StorageException(
                     StorageException.Kind.WRONG_PLACEMENT,
-                    "This data directory belongs to a cluster with different settings: start with"
-                            + flags(before, configured) + ", or start a standalone node with another --data-dir");
+                    "This data directory belongs to a cluster with different settings. To use it, start with"
+                            + flags(before, configured) + ". To run a standalone node, use another --data-dir");
         }
         if (!directory.tryWrite(StateFile.PLACEMENT, configured)) {
             // What is there is not true any more, and would be held against the next start.

@@ -77,8 +77,8 @@ public final class StorageQueue {
         StorageDemand demand = StorageDemand.of(question);
         long held = bytes.get();
         if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > maxBytes) {
-            return Future.failedFuture(overloaded("The request was rejected because queued requests already use " + held
-                    + " of the " + maxBytes + " bytes allowed"));
+            return Future.failedFuture(overloaded("The request was rejected because the storage queue is full (" + held
+                    + " of " + maxBytes + " bytes in use)"));
         }
         bytes.addAndGet(demand.bytes());
         Waiting waiting = new Waiting(question, demand, clock.nanoTime());

@@ -96,7 +96,8 @@ public final class ClockWatch implements TopologyListener {
     /** Throws UNAVAILABLE when the node has no time by which it could end a value */
     public void requireTime() {
         if (clock.state().isTimeUnknown()) {
-            throw refusal(clock.status().detail());
+            throw refusal("rejected the request because its clock may be wrong. "
+                    + clock.status().detail());
         }
     }
 
@@ -104,7 +105,7 @@ public final class ClockWatch implements TopologyListener {
     public void requireTimeForRound() {
         requireTime();
         if (isComparisonDue()) {
-            throw refusal("The clock has not been checked against the other members yet; try again shortly.");
+            throw refusal("has not yet compared its clock with the other members' clocks; try again shortly");
         }
     }
 
@@ -116,8 +117,8 @@ public final class ClockWatch implements TopologyListener {
     }
 
     /** With a code that earlier versions know, so that their nodes and clients try another node too. */
-    private KvorumException refusal(String why) {
-        return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " cannot trust its clock. " + why);
+    private KvorumException refusal(String predicate) {
+        return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " " + predicate);
     }
 
     /** Tells of a change of the clock's state; to be called now and then. */

@@ -84,7 +84,8 @@ public final class StartupGate {
                         : Future.failedFuture(
                                 new KvorumException(
                                         FailureCode.NOT_READY,
-                                        "The node is new and has not heard from any member yet, so its member list may be out of date")));
+                                        "The node is new and is waiting to hear from another member, because its"
+                                                + " own member list may be out of date")));
     }
 
     private Future<Void> ended() {

@@ -2,6 +2,7 @@ package io.kvorum.replication.moves;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Move;
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -55,9 +56,9 @@ final class FitCheck {
                             ? Future.succeededFuture(MovePlan.of(from, from.after(move), statuses))
                             : Future.failedFuture(new KvorumException(
                                     FailureCode.UNAVAILABLE,
-                                    "The layout change needs every node, but there is no response from "
-                                            + MovePlanner.names(silent)
-                                            + ". Start any node that is down, or remove it with \"kvorum cluster leave\"",
+                                    "All nodes must be up for a layout change, but " + NodeNames.listed(silent)
+                                            + " did not respond. Start any node that is down, or remove it with"
+                                            + " \"kvorum cluster leave\"",
                                     Map.of("nodes", silent)));
                 });
     }

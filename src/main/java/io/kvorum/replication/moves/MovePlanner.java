@@ -167,8 +167,8 @@ record MovePlanner(
         return new Wait(
                 "The layout change is waiting for " + NodeNames.listed(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". If you are adding a node, \"kvorum cluster join\" adds it"
-                        + " at once and copies its keys afterwards",
+                        + " \"kvorum cluster leave\". To add a node immediately and copy its keys afterwards,"
+                        + " use \"kvorum cluster join\"",
                 absent);
     }
 

@@ -64,7 +64,8 @@ final class Homes {
         if (ports.millisUntil(request.deadlineNanos()) < Coordinator.LEAST_MILLIS) {
             return Future.failedFuture(new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    "Node " + suspected + " has not responded to an earlier write to this key; try again later"));
+                    "An earlier write to this key is still waiting for a response from " + suspected
+                            + "; try again later"));
         }
         Promise<Void> due = Promise.promise();
         ports.scheduler().after(Silence.RECHECK_MILLIS, due::complete);

@@ -36,8 +36,8 @@ final class LocalAcceptor {
                 refusal = new KvorumException(FailureCode.OVERLOADED, "Another request for this key is in progress");
             }
             if (refusal == null && step.isCombined() && !voters.canKeepList()) {
-                refusal =
-                        new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "The voting nodes are changing; try again");
+                refusal = new KvorumException(
+                        FailureCode.VOTERS_UNAVAILABLE, "The cluster is updating its list of voting nodes; try again");
             }
             refusals.add(refusal);
             loans.add(refusal != null && step.borrowsTurn() ? null : lent.of(step.key()));

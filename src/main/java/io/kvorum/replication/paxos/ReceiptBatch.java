@@ -223,18 +223,21 @@ final class ReceiptBatch implements Change {
 
     private KvorumException tooOld(Entry entry, long nowMillis) {
         long ageMillis = nowMillis - entry.birth().millis();
-        String why = ageMillis > keepMillis
-                ? "The write id has expired. Its timestamp is " + ageMillis + " ms old, and the limit is " + keepMillis
-                        + " ms. Check the client's clock"
-                : "A concurrent write to this key prevented the duplicate check";
-        return entry.attempt.first() && !entry.isInDoubt
-                ? new KvorumException(
-                        FailureCode.ID_TOO_OLD,
-                        why + ". This was the first attempt and it was not applied, so you can retry with a new id")
-                : new KvorumException(
-                        FailureCode.OUTCOME_UNKNOWN,
-                        why + ". Your write may or may not have been applied; read the key to find out",
-                        Map.of(Attempt.REPEATABLE, false));
+        boolean hasExpired = ageMillis > keepMillis;
+        String expired = "The write id has expired (it was generated " + ageMillis + " ms ago, and the limit is "
+                + keepMillis + " ms). Check the client's clock. ";
+        if (entry.attempt.first() && !entry.isInDoubt) {
+            String outcome = hasExpired
+                    ? expired + "The write was not applied"
+                    : "The write was not applied because the key was modified concurrently";
+            return new KvorumException(FailureCode.ID_TOO_OLD, outcome + "; retry with a new id");
+        }
+        String doubt = hasExpired
+                ? expired + "The write may or may not have been applied"
+                : "Cannot tell whether an earlier attempt at this write succeeded, because the key was modified"
+                        + " concurrently";
+        return new KvorumException(
+                FailureCode.OUTCOME_UNKNOWN, doubt + ". Read the key to find out", Map.of(Attempt.REPEATABLE, false));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -193,7 +194,7 @@ final class RoundCoordination {
                     quorum.nodes().stream().filter(ports.replicas()::admits).toList();
             obstacle = "The request needs "
                     + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the key's replicas")
-                    + ", but " + (up.isEmpty() ? "none" : "only " + String.join(", ", up)) + " can be reached";
+                    + ", but " + (up.isEmpty() ? "none" : "only " + NodeNames.listed(up)) + " can be reached";
             giveUp(unavailable());
         } else {
             step.run();
@@ -425,7 +426,7 @@ final class RoundCoordination {
             repair.heard(node, vote);
         }
         if (vote.later() != null) {
-            obstacle = "A newer request for the same key reached " + node + " first";
+            obstacle = "The request was preempted on " + node + " by a newer request for the same key";
             shared.time().observe(vote.later());
         } else if (vote.failure() != null) {
             String error = String.valueOf(vote.failure().getMessage());

@@ -42,8 +42,8 @@ class StartingPlacementTest {
             assertThatThrownBy(() -> keep(disk, new Placement(n, vnodes), false))
                     .isInstanceOfSatisfying(StorageException.class, refusal -> assertThat(refusal.kind())
                             .isEqualTo(StorageException.Kind.WRONG_PLACEMENT))
-                    .hasMessage("This data directory belongs to a cluster with different settings: start with " + flags
-                            + ", or start a standalone node with another --data-dir");
+                    .hasMessage("This data directory belongs to a cluster with different settings. To use it, start"
+                            + " with " + flags + ". To run a standalone node, use another --data-dir");
         }
         keep(disk, THREE, false);
     }

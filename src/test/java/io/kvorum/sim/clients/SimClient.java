@@ -55,7 +55,7 @@ public final class SimClient {
 
     /** Rounds of one key that run at once may leave an outcome unknown in any cluster. */
     private static final List<String> CROSSED =
-            List.of("overlapped with another write to the same key", "A concurrent write to this key prevented");
+            List.of("overlapped with another write to the same key", "because the key was modified concurrently");
 
     private final SimCluster cluster;
     private final String name;

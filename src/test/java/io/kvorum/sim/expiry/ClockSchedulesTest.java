@@ -165,7 +165,7 @@ class ClockSchedulesTest {
         assertThat(answer.cause())
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.UNAVAILABLE))
-                .hasMessageContaining("cannot trust its clock");
+                .hasMessageFindingMatch("its clock may be wrong|has not yet compared its clock");
     }
 
     private void assertGoesByTheRightTime(SimNode node) {

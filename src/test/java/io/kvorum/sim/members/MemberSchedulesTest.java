@@ -133,7 +133,7 @@ class MemberSchedulesTest {
     void from_one_member_to_three_each_list_needs_both_of_two() {
         script = new MemberScript(1, 3, SimBuild.TODAY);
         assertThat(script.create(1, KEY, "early")).contains("unavailable", "Add members");
-        assertThat(script.confirm(1)).contains("member_conflict", "needs 2 members");
+        assertThat(script.confirm(1)).contains("member_conflict", "needs at least 2 members");
         script.join(1, 2);
         assertThat(script.read(1, KEY)).contains(REFUSED, "choosing its initial voting nodes", "node2");
         script.start(2);
@@ -241,7 +241,7 @@ class MemberSchedulesTest {
     void one_of_two_that_leaves_and_still_runs_elects_its_successor() {
         startWithValue(2);
         script.leave(1, 2);
-        assertThat(script.read(1, KEY)).contains(REFUSED, "needs 2 members");
+        assertThat(script.read(1, KEY)).contains(REFUSED, "needs at least 2 members");
         assertThat(script.lists(1).name()).isEqualTo("0.1");
         script.start(3);
         assertValueStandsAmong(1, 3);
@@ -285,7 +285,7 @@ class MemberSchedulesTest {
         script.drop(".* elect");
         script.leave(1, 3);
         script.pass(1_000);
-        assertThat(script.confirm(1)).contains("member_conflict", "node3, a former member, is still running. Stop it");
+        assertThat(script.confirm(1)).contains("member_conflict", "former member node3 is still running. Shut it down");
         assertThat(script.confirm(3)).contains("member_conflict", "is not a member");
     }
 

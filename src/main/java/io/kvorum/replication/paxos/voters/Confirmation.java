@@ -29,7 +29,7 @@ final class Confirmation {
         if (!absent.isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    "Cannot confirm the membership while " + StallReason.names(absent)
+                    "Cannot confirm cluster membership while " + StallReason.names(absent)
                             + (absent.size() == 1 ? " is" : " are") + " unavailable. "
                             + StallReason.startOrRemove(absent));
         }
@@ -44,10 +44,11 @@ final class Confirmation {
         if (!outside.isEmpty()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
-                    "Cannot confirm the membership: " + StallReason.names(outside)
+                    "Cannot confirm cluster membership: former " + (outside.size() == 1 ? "member " : "members ")
+                            + StallReason.names(outside)
                             + (outside.size() == 1
-                                    ? ", a former member, is still running. Stop it permanently, or add it"
-                                    : ", former members, are still running. Stop them permanently, or add them")
+                                    ? " is still running. Shut it down for good, or add it"
+                                    : " are still running. Shut them down for good, or add them")
                             + " back with \"kvorum cluster join\"");
         }
         return true;

@@ -132,7 +132,7 @@ final class ReservedKeyTransfer {
         source.interrupted = null;
         Future<TransferPage> asked = ports.pull(pull);
         asked.compose(page -> page == null || stopped
-                        ? Future.<TransferPage>failedFuture(pull.from().id() + " cannot send keys right now")
+                        ? Future.<TransferPage>failedFuture(pull.from().id() + " is not ready to send keys")
                         : ports.receive(page.records()).map(page))
                 .onComplete(page -> merged(source, pull, page), failure -> {
                     source.pulling = false;

@@ -29,7 +29,10 @@ record StallReason(String text, boolean mayPass) {
         }
         if (tally.lists().isEmpty()) {
             return tally.own().departed() > 0
-                    ? new StallReason("No current member has the list of voting nodes. To recover, " + CONFIRM, false)
+                    ? new StallReason(
+                            "The list of voting nodes has been lost: no current member has a copy. To recover, "
+                                    + CONFIRM,
+                            false)
                     : awaiting("choosing its initial voting nodes", tally.absentMembers());
         }
         if (!tally.rivals().isEmpty()) {
@@ -46,8 +49,8 @@ record StallReason(String text, boolean mayPass) {
 
     static StallReason tooFew(StatusTally tally, int n) {
         return new StallReason(
-                "The cluster needs " + VoterList.majorityOf(n) + " members (a majority of quorum.n=" + n
-                        + ") but has only " + tally.own().members().size()
+                "With quorum.n=" + n + ", the cluster needs at least " + VoterList.majorityOf(n)
+                        + " members, but it has only " + tally.own().members().size()
                         + ". Add a node with \"kvorum server --join\"",
                 false);
     }
@@ -91,9 +94,11 @@ record StallReason(String text, boolean mayPass) {
         return new StallReason(
                 "Keys are still being copied from other nodes"
                         + (gone.isEmpty() ? "" : ", but " + described(tally, gone))
-                        + (troubles.isEmpty() ? "" : ". The copy will be retried (" + String.join("; ", troubles) + ")")
+                        + (troubles.isEmpty()
+                                ? ""
+                                : ". The last attempt failed (" + String.join("; ", troubles) + ") and will be retried")
                         + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for the copy to finish" : "")
-                        + ". If a majority of a key's replicas are permanently lost, " + CONFIRM
+                        + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM
                         + " to continue with the surviving data",
                 true);
     }
@@ -111,7 +116,7 @@ record StallReason(String text, boolean mayPass) {
         if (!tally.answers(voter.id())) {
             return "is not responding";
         }
-        return tally.reportOf(voter) == null ? "is missing its data" : "has a different list of voting nodes";
+        return tally.reportOf(voter) == null ? "has lost its data" : "has a different list of voting nodes";
     }
 
     static String names(List<String> ids) {

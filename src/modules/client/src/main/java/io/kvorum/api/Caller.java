@@ -186,7 +186,7 @@ final class Caller {
         return release.exceptionally(failure -> {
             String why = (failure instanceof CompletionException ? failure.getCause() : failure).getMessage();
             LOG.warn(
-                    "Failed to release the lock {}, so it may remain held until its lease expires. {}",
+                    "Failed to release the lock {}, so it may remain held until its lease expires. Cause: {}",
                     Json.encode(name),
                     why);
             return null;
