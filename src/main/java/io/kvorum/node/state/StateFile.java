@@ -36,7 +36,7 @@ public record StateFile<T>(
             "lives.json",
             Lives::toJson,
             Lives::fromJson,
-            "No action is needed: any data missing from this node will be restored from the other members");
+            "No action is needed: the node will rebuild the file and restore any missing data from the other members");
 
     /** After damage the node is added again as a new voter. */
     public static final StateFile<VoterState> VOTER = dispensable(
