@@ -62,7 +62,7 @@ public record Caller(Kind kind, String name, Rights rights) {
             String writes = WriteRequest.needsRounds(options)
                     ? "Conditional and atomic writes"
                     : conflicts == ConflictPolicy.SIBLINGS
-                            ? "When conflicting values (siblings) are kept, writes"
+                            ? "Writes that keep conflicting values (siblings)"
                             : "Writes with returnBody";
             throw lacks(
                     Rights.READ,

@@ -90,7 +90,7 @@ final class Peer {
                 FailureCode.UNAVAILABLE,
                 "Node " + node + " at " + address + " is down ("
                         + (failures == 1 ? "the last request" : "the last " + failures + " requests")
-                        + " failed). Reconnecting in the background");
+                        + " failed)");
     }
 
     void answered(String sicknessOrNull) {

@@ -84,8 +84,8 @@ public final class TokenCreateCommand implements Runnable {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "When the account expires, as a duration (90d), date (2030-12-24) or timestamp"
-                    + " (2030-12-24T20:15:00Z). By default it never expires.")
+            description = "Expiry time of the account: a duration (90d), date (2030-12-24) or timestamp"
+                    + " (2030-12-24T20:15:00Z). By default, the account never expires.")
     private String expires = "never";
 
     @Option(
@@ -150,8 +150,8 @@ public final class TokenCreateCommand implements Runnable {
                     Exit.CONFLICT,
                     "account_exists",
                     "Account \"" + other.name()
-                            + "\" already uses this JWT subject. Choose another subject, or revoke and recreate \""
-                            + other.name() + "\"");
+                            + "\" already uses this JWT subject. Choose another subject. To change the existing"
+                            + " account instead, revoke \"" + other.name() + "\" and create it again");
         }
     }
 
@@ -241,7 +241,7 @@ public final class TokenCreateCommand implements Runnable {
         }
         console.tell("Copy " + file + " to each node"
                 + (isFirst
-                        ? ", make it readable by the user that runs Kvorum, and start the node with --set"
+                        ? ", make it readable by the user that runs Kvorum, and start each node with --set"
                                 + " access.accountsFile=" + file.toAbsolutePath()
                         : ". Nodes that already use this file as access.accountsFile reload it without a restart."));
     }

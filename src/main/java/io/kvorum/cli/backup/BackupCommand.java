@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "1:the file could not be written, or the account lacks permission to read all keys",
             ExitStatusHelp.USAGE,
             "3:a partial backup was written (--partial) and may be missing keys",
-            "4:the cluster must be fully upgraded before it can list keys",
+            "4:the cluster does not support listing keys yet; finish upgrading all nodes",
             "5:the cluster is unreachable or too few replicas responded; no backup was written"
         },
         footer = {
@@ -126,7 +126,7 @@ public final class BackupCommand extends ClientCommand {
                     }
                 })));
         if (incomplete) {
-            throw CliException.incomplete("The backup was written, but it is partial");
+            throw CliException.incompleteBackup();
         }
     }
 

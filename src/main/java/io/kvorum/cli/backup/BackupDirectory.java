@@ -108,7 +108,7 @@ final class BackupDirectory {
             return "the backups in the directory cover different prefixes";
         }
         if (candidates.stream().map(Backup::origin).distinct().count() == 1) {
-            return "a later backup has far fewer keys than an earlier one, so data may have been lost";
+            return "the number of keys dropped sharply between backups, which may indicate data loss";
         }
         return candidates.stream().allMatch(backup -> backup.origin().isKnown())
                 ? "the backups come from different clusters, or the cluster was recreated"

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "0:all keys that the account can read were exported",
             "1:the node rejected the request, or the file could not be written or resumed",
             ExitStatusHelp.USAGE,
-            "4:the cluster must be fully upgraded before it can list keys",
+            "4:the cluster does not support listing keys yet; finish upgrading all nodes",
             "5:the cluster is unreachable or too few replicas responded; continue with --resume"
         },
         footer = {
@@ -75,7 +75,7 @@ public final class ExportCommand extends ClientCommand {
     protected void execute() {
         boolean toFile = !file.equals(STANDARD_OUTPUT);
         if (resume && !toFile) {
-            throw usage("--resume requires the FILE of the interrupted export");
+            throw usage("--resume requires an output file. Specify the same file as in the interrupted export");
         }
         askOften(r.applied(
                 this::quorum,
@@ -113,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
         String firstNow = ExportRun.firstKey(cluster, prefix);
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
             console()
-                    .tell("warning: some keys were not exported. They sort before the first key in " + file
-                            + ", so --resume skipped them. To include them, export again without --resume");
+                    .tell("warning: some keys were not exported, because --resume skips keys that sort before those"
+                            + " already in " + file + ". To include them, export again without --resume");
         }
     }
 

@@ -55,8 +55,8 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--missing-only",
-            description = "Restore only missing keys. Uses conditional writes: once a key has been written this way,"
-                    + " reading or writing it requires a majority of replicas, even if R or W is lower.")
+            description = "Restore only missing keys, using conditional writes. Afterwards, reading or writing those"
+                    + " keys requires a majority of replicas, even if the read or write quorum is lower.")
     private boolean missingOnly;
 
     @Option(
@@ -168,7 +168,7 @@ public final class RestoreCommand extends ClientCommand {
     private String forecast(ImportRun run, String scope) {
         String existing = missingOnly
                 ? ", keep " + run.existing() + " already in the cluster"
-                : " (" + run.existing() + " already in the cluster)";
+                : " (overwriting " + run.existing() + " already in the cluster)";
         return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
                 + Writing.under(scope)
                 + (run.existing() == 0 ? "" : existing)

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "0:done",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "3:no member has this id",
+            "3:the specified node is not a member",
             "4:the cluster's current state does not allow the change",
             ExitStatusHelp.CHANGE_UNFINISHED
         },
@@ -144,7 +144,7 @@ public final class ClusterCommand {
                 "0:the node is no longer a member",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
-                "3:no member has this id",
+                "3:the specified node is not a member",
                 "4:this member cannot be removed",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },

@@ -30,6 +30,11 @@ public final class CliException extends RuntimeException {
         return withGaps(what + " because too few replicas responded when it was created", remedy);
     }
 
+    /** The same for a backup that has just been written. */
+    public static CliException incompleteBackup() {
+        return withGaps("Only a partial backup was written, because too few replicas responded", "");
+    }
+
     /** The same for a list that has just been printed. */
     public static CliException incompleteList() {
         return withGaps("The list is partial because too few replicas responded", "");

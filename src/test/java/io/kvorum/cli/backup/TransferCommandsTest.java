@@ -235,7 +235,7 @@ class TransferCommandsTest {
         kvorum("export", whole.toString(), "--prefix", "none").succeeded();
         assertThat(whole).isEmptyFile();
         kvorum("export", part.toString(), "--prefix", "k0001").succeeded();
-        assertThat(kvorum("export", part.toString(), "--resume").err()).contains("--resume skipped them");
+        assertThat(kvorum("export", part.toString(), "--resume").err()).contains("--resume skips keys");
     }
 
     @Test
@@ -504,7 +504,7 @@ class TransferCommandsTest {
         assertThat(kvorum("restore", all, "--overwrite", "--dry-run")
                         .succeeded()
                         .out())
-                .startsWith("would restore 5 keys (2 already in the cluster)");
+                .startsWith("would restore 5 keys (overwriting 2 already in the cluster)");
         assertThat(kvorum("restore", part.toString(), "--dry-run").succeeded().out())
                 .isEqualTo("would restore 3 keys with the prefix \"k0001\"\n");
         assertThat(kvorum("restore", all, "--prefix", "typo").err()).contains("warning: the backup has no keys");
