@@ -133,7 +133,7 @@ final class OptionsJson {
         Object found = json.getValue(ENDPOINTS);
         if (!(found instanceof JsonArray listed) || !listed.stream().allMatch(String.class::isInstance)) {
             throw new IllegalArgumentException("The client option \"" + ENDPOINTS
-                    + "\" must be a list of strings, as in " + SHAPE.example() + ", got "
+                    + "\" must be a JSON array of strings, as in " + SHAPE.example() + ", got "
                     + Endpoint.withoutSecrets(String.valueOf(found)));
         }
         return listed.stream().map(String.class::cast).toList();

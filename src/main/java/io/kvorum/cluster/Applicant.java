@@ -76,8 +76,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
                             + " is already joining the cluster. Run \"kvorum cluster status\" to check its progress."
-                            + " Adding a node also increases the replication factor; to keep it at 1, run"
-                            + " \"kvorum cluster set --n 1\"");
+                            + " Note that the replication factor will increase as the cluster grows; to keep it at 1,"
+                            + " run \"kvorum cluster set --n 1\"");
         }
     }
 

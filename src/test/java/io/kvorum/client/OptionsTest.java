@@ -81,8 +81,8 @@ class OptionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | \"endpoints\" must be a list of strings",
-                "{\"endpoints\":\"h:1\"} | \"endpoints\" must be a list of strings, as in {\"endpoints\": [\"localhost:8080\"]}, got h:1",
+                "{} | \"endpoints\" must be a JSON array of strings",
+                "{\"endpoints\":\"h:1\"} | \"endpoints\" must be a JSON array of strings, as in {\"endpoints\": [\"localhost:8080\"]}, got h:1",
                 "{\"endpoints\":[7]} | \"endpoints\" must be a list",
                 "{\"endpoints\":[]} | at least one endpoint",
                 "{\"endpoints\":[\"ftp://h\"]} | An endpoint must look like",

@@ -157,7 +157,7 @@ public final class BackupReader implements Items {
         if (!Checksum.matches(line, 0, line.length)) {
             throw new DamagedException(
                     lines.ended()
-                            ? "line " + lines.number() + " is corrupt or was edited (checksum mismatch)"
+                            ? "line " + lines.number() + " is corrupt or was edited; its checksum does not match"
                             : "the backup is truncated at line " + lines.number());
         }
     }

@@ -53,8 +53,8 @@ final class WatchChanges implements Consumer<WatchEvent> {
             case STALE -> {
                 if (begun && !stale) {
                     stale = true;
-                    String cause = event.problem().detail();
-                    console.tell("Retrying; the output may be out of date until the watch catches up. Cause: " + cause);
+                    console.tell(event.problem().detail());
+                    console.tell("Retrying. The output may be out of date until the watch catches up");
                 }
             }
         }

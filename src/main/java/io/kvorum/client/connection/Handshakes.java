@@ -59,7 +59,7 @@ public final class Handshakes {
                     + ". Specify the cluster's CA with --cacert, or with KvClientOptions.authorities in Java";
         }
         if (HandshakeFailures.refusedCertificate(failure).isPresent()) {
-            return "the node's certificate failed validation and must be replaced. Cause: " + reason;
+            return HandshakeFailures.refusal(failure, "was rejected") + ". Replace the node's certificate";
         }
         return "the TLS handshake failed. Check that the port speaks TLS 1.2 or 1.3, or use http://. Cause: " + reason;
     }

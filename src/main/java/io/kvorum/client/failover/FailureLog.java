@@ -58,9 +58,21 @@ public final class FailureLog {
 
     public void queueFull(Endpoint endpoint) {
         foundQueueFull = true;
-        add(
-                endpoint,
-                "The client's request queue for " + endpoint + " is full (waitQueue is " + options.waitQueue() + ")");
+        add(endpoint, fullQueue(endpoint));
+    }
+
+    private String fullQueue(Endpoint endpoint) {
+        return "The client's request queue for " + endpoint + " is full (waitQueue is " + options.waitQueue() + ")";
+    }
+
+    /** A sentence for each endpoint, or one for all of them when they only had full queues. */
+    private String sentences() {
+        boolean areAllFull = troubles.keySet().stream().allMatch(e -> fullQueue(e).equals(troubles.get(e)));
+        if (troubles.size() > 1 && areAllFull) {
+            return "The client's request queues for " + troubles.size() + " endpoints are full (waitQueue is "
+                    + options.waitQueue() + ")";
+        }
+        return String.join(". ", troubles.values());
     }
 
     public boolean foundQueueFull() {
@@ -73,7 +85,7 @@ public final class FailureLog {
      * @param sentence the message if no attempt has left anything to tell
      */
     public KvClientException summary(boolean inDoubt, String sentence, String requestId) {
-        String all = troubles.isEmpty() ? sentence : String.join(". ", troubles.values());
+        String all = troubles.isEmpty() ? sentence : sentences();
         if (!inDoubt) {
             return refusal != null
                     ? refusal

@@ -190,7 +190,9 @@ public final class HttpWatch implements WatchTransport.Connection {
             return;
         }
         transport.endpoints().answered(endpoint, begunNanos);
-        stream = response.pause().handler(this::received).endHandler(v -> finish(passing("the stream ended", null)));
+        stream = response.pause()
+                .handler(this::received)
+                .endHandler(v -> finish(passing("the server closed the stream", null)));
         if (end == null) {
             read();
         }

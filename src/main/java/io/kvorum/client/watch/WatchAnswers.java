@@ -74,8 +74,8 @@ public final class WatchAnswers {
     static KvClientException tooLong(int longest) {
         return Exceptions.rejected(Failure.of(
                 FailureCode.TOO_LARGE,
-                "A watch event is larger than " + longest + " bytes. Increase maxAnswerBytes, or watch"
-                        + " without values"));
+                "The watch received an event larger than " + longest + " bytes, the client's limit. Increase"
+                        + " maxAnswerBytes, or watch without values"));
     }
 
     private static KvClientException lasting(KvClientException failure) {
