@@ -120,7 +120,7 @@ public final class Utf8 {
                 if (!Character.isHighSurrogate(c)
                         || i + 1 == text.length()
                         || !Character.isLowSurrogate(text.charAt(++i))) {
-                    throw new IllegalArgumentException("The text contains an unpaired UTF-16 surrogate");
+                    throw new IllegalArgumentException("a string contains an unpaired UTF-16 surrogate");
                 }
             }
         }

@@ -174,7 +174,7 @@ final class PeerHttp {
         KvorumException problem = problem(reply);
         return problem.code() == FailureCode.TLS_REQUIRED
                 ? "requires TLS (tls.mode=required), but this node connected without TLS. Enable TLS on this node"
-                : "denied access. " + problem.getMessage();
+                : "is refusing requests from this node. " + problem.getMessage();
     }
 
     static KvorumException problem(Wire.Reply response) {

@@ -69,8 +69,8 @@ public final class SigningWire implements Wire {
         if (problem == null || problem.code() == FailureCode.OUTCOME_UNKNOWN) {
             return "it (or a proxy) sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
         }
-        String said =
-                "it replied \"" + problem.getMessage().replaceAll("[^ -~]", "?") + "\" without a valid signature";
+        String said = "it sent a response with no valid signature, saying \""
+                + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";
         // A failed authentication comes with its own remedy.
         return problem.code() == FailureCode.UNAUTHENTICATED ? said : said + advice;
     }

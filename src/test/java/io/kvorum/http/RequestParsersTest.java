@@ -71,9 +71,10 @@ class RequestParsersTest {
     @Test
     void the_refusal_of_a_parameter_names_the_accepted_ones() {
         assertThatThrownBy(() -> QueryParameters.parse("timeout=1", NAMES))
-                .hasMessage("The query parameter \"timeout\" is not known. Valid parameters: w, timeoutMs, returnBody");
+                .hasMessage("The query parameter \"timeout\" is not known to this endpoint."
+                        + " Valid parameters: w, timeoutMs, returnBody");
         assertThatThrownBy(() -> QueryParameters.parse("a=1", List.of()))
-                .hasMessageEndingWith("This endpoint takes no parameters");
+                .hasMessageEndingWith("this endpoint, which takes no parameters");
     }
 
     @ParameterizedTest

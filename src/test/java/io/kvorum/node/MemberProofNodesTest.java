@@ -102,7 +102,7 @@ class MemberProofNodesTest {
         assertThat(IntStream.range(0, KEYS)
                         .mapToObj(key -> get("node1", "/kv/k" + key).json().getString("value")))
                 .containsOnly("later");
-        eventually(() -> get("node2", "/cluster/status").body().contains("removed from the cluster. Stop that"));
+        eventually(() -> get("node2", "/cluster/status").body().contains("removed from the cluster. Stop node2"));
         assertThat(Http.put(nodes.url("node2", "/kv/k0"), "v", AUTH, root).status())
                 .isEqualTo(503);
         eventually(() -> get("node1", "/kv/k0?r=linearizable").status() == 200);

@@ -167,8 +167,8 @@ class NodeProofTest {
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", authority.node("node2")).status()).isEqualTo(200);
         assertThat(lookAs("node1", authority.node("node2")).text()).contains("does not match its certificate");
-        assertThat(lookAs("node1", authority.client("all")).text()).contains("not a valid node certificate");
-        assertThat(lookAs("node1", clients.node("all")).text()).contains("not a valid node certificate");
+        assertThat(lookAs("node1", authority.client("all")).text()).contains("is not valid for a node");
+        assertThat(lookAs("node1", clients.node("all")).text()).contains("is not valid for a node");
         assertThat(ask(shared, "GET", "/internal/fetch/k", null, InternalHeaders.NODE, "node2")
                         .text())
                 .contains("is not in node1's member list");

@@ -40,9 +40,9 @@ public final class QueryParameters {
             boolean hasValue = equals >= 0 && equals < end;
             String name = decode(query.substring(from, hasValue ? equals : end));
             if (!accepted.contains(name)) {
-                throw invalid("The query parameter \"" + name + "\" is not known"
+                throw invalid("The query parameter \"" + name + "\" is not known to this endpoint"
                         + (accepted.isEmpty()
-                                ? ". This endpoint takes no parameters"
+                                ? ", which takes no parameters"
                                 : ". Valid parameters: " + String.join(", ", accepted)));
             }
             if (values.containsKey(name)) {

@@ -147,7 +147,7 @@ public final class Guard {
     private static String howToLogIn(Certified certified, TlsState state, Need need) {
         String token = "a token in the header \"Authorization: Bearer TOKEN\"";
         if (certified == null) {
-            return "This request needs the " + need.right() + " permission, but no credentials were provided. Send "
+            return "This request requires " + need.right() + " permission, but no credentials were provided. Send "
                     + token
                     + (state != null && state.mayHaveEd25519Certificate()
                             ? ". If you sent a client certificate, it must use a P-256, P-384 or RSA key;"

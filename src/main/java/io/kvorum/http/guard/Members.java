@@ -46,7 +46,7 @@ final class Members {
             if (need == Need.ADMIN_OR_NEWCOMER || !handovers.goesOn(id)) {
                 throw new KvorumException(
                         FailureCode.FORBIDDEN,
-                        "Node " + id + " was removed from the cluster. Stop that node, or add it back with"
+                        "Node " + id + " was removed from the cluster. Stop " + id + ", or add it back with"
                                 + " \"kvorum cluster join " + id + " HOST:PORT\"",
                         Map.of("right", need.right()));
             }

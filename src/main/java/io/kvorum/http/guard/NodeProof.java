@@ -85,7 +85,7 @@ final class NodeProof {
     }
 
     private static Optional<String> because(Certified certified, String why) {
-        return Optional.of(certified.subject() + " is not a valid node certificate. " + why);
+        return Optional.of("The certificate " + certified.subject() + " is not valid for a node. " + why);
     }
 
     private static boolean isListed(String id, TlsState connection, Topology known) {

@@ -61,7 +61,8 @@ final class Handshake extends ChannelDuplexHandler {
                 from,
                 () -> refuse(
                         TlsPort.Refusal.CROWDED,
-                        "too many concurrent handshakes; this one was dropped because its IP address had the most pending"));
+                        "too many concurrent handshakes; this one was dropped because its IP address has the most"
+                                + " handshakes in progress"));
         alarm = scheduler.after(
                 PATIENCE_MILLIS,
                 () -> refuse(TlsPort.Refusal.LATE, "handshake timed out after " + PATIENCE_MILLIS + " ms"));

@@ -147,7 +147,7 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Anti-entropy was interrupted after {} records and will restart", records);
         } else {
             LOG.info(
-                    "Finished anti-entropy with {}. Records compared individually: {}, repaired: {}",
+                    "Finished anti-entropy with {} ({} records compared individually, {} repaired)",
                     NodeNames.listed(nodes),
                     records,
                     repaired);

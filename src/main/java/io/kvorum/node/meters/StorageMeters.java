@@ -63,7 +63,7 @@ public final class StorageMeters implements StorageListener {
                 .baseUnit("bytes")
                 .register(registry);
         Gauge.builder("kvorum.snapshot.age", this, metrics -> metrics.snapshotAgeSeconds())
-                .description("Time since the last snapshot or startup. Skipping an unneeded snapshot also resets it")
+                .description("Time since startup, or since a snapshot was last taken or skipped as unnecessary")
                 .baseUnit("seconds")
                 .register(registry);
     }

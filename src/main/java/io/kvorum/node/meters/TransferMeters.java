@@ -77,8 +77,8 @@ public final class TransferMeters implements TransferListener {
     @Override
     public void notSaved(Throwable failure) {
         LOG.warn(
-                "The data transfer finished, but could not be marked as complete, so it will run again if the node"
-                        + " restarts. {}",
+                "The data transfer finished, but could not be marked as complete. It will be repeated if the node"
+                        + " restarts. Cause: {}",
                 failure.getMessage());
     }
 }

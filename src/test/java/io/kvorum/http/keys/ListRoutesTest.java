@@ -91,7 +91,7 @@ class ListRoutesTest {
                 "limit=0 | \"limit\" must be at least 1, got 0",
                 "limit=many | must be a whole number, got \"many\"",
                 "values=yes | must be true or false, got \"yes\"",
-                "limt=5 | \"limt\" is not known. Valid parameters: r, timeoutMs, watch, prefix,",
+                "limt=5 | \"limt\" is not known to this endpoint. Valid parameters: r, timeoutMs, watch, prefix,",
                 "timeoutMs=0 | \"timeoutMs\" must be between 1 and",
                 "after=a&after=b | specified more than once",
             })
@@ -106,7 +106,8 @@ class ListRoutesTest {
         assertThat(api.send("GET", "/kv?prefix=" + "a".repeat(1_025)).json().getString("detail"))
                 .contains("\"prefix\" is 1025 bytes");
         assertThat(api.send("GET", "/kv", "Accept", "text/html").status()).isEqualTo(406);
-        assertThat(api.send("GET", "/kv/k?limit=5").json().getString("detail")).contains("\"limit\" is not known.");
+        assertThat(api.send("GET", "/kv/k?limit=5").json().getString("detail"))
+                .contains("\"limit\" is not known to this endpoint.");
     }
 
     /** The next piece of a body; null at its end. */
