@@ -193,7 +193,7 @@ public final class RequestFields {
             Set.of(PUT, DELETE, PATCH),
             Set.of(QUERY, FORWARD),
             Level.RETRYABLE_WRITES,
-            "retry cutoff. Writes to this key with IDs up to this time must never be retried");
+            "declares that writes to this key with `id` timestamps up to this time will never be retried");
 
     public static final RequestField<Boolean> FIRST = new RequestField<>(
             "first",
@@ -343,7 +343,7 @@ public final class RequestFields {
             Set.of(Operation.WATCH),
             Set.of(QUERY),
             Level.PROMISE_FLOOR,
-            "whether to send current values before changes");
+            "whether to send the current values first");
 
     public static final RequestField<String> SINCE = new RequestField<>(
             "since",

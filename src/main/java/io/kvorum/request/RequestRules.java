@@ -113,7 +113,7 @@ public final class RequestRules {
                     "Exactly one of \"value\" and \"valueBase64\" is required, got " + (isPlain ? "both" : "neither"));
         }
         if (type != null && !isContentType(type)) {
-            throw invalid("\"contentType\" must look like type/subtype, got \"" + type + "\"");
+            throw invalid("\"contentType\" must be a media type such as image/png, got \"" + type + "\"");
         }
         try {
             Value value = isPlain

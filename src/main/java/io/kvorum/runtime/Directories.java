@@ -5,6 +5,8 @@ import io.kvorum.storage.StorageException.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -48,7 +50,13 @@ final class Directories {
 
     /** The cause of a failure, for a message. */
     static String reason(Exception e) {
-        return e instanceof AccessDeniedException denied ? "permission denied for " + denied.getFile() : e.toString();
+        if (e instanceof AccessDeniedException denied) {
+            return "permission denied for " + denied.getFile();
+        }
+        if (e instanceof FileAlreadyExistsException existing) {
+            return existing.getFile() + " exists but is not a directory";
+        }
+        return e instanceof FileSystemException failed && failed.getReason() != null ? e.getMessage() : e.toString();
     }
 
     /**
@@ -71,9 +79,8 @@ final class Directories {
                     Kind.IO,
                     new DiskErrors().isUnsupported(e)
                             ? directory + " is on a file system (" + type(directory)
-                                    + ") that cannot sync directories (" + e.getMessage()
-                                    + "), so acknowledged writes could be lost in a power failure. Move the data"
-                                    + " directory to another file system, such as ext4 or XFS"
+                                    + ") that cannot sync directories, so acknowledged writes could be lost in a power"
+                                    + " failure. Move the data directory to another file system, such as ext4 or XFS"
                             : "The directory " + directory + " cannot be synced (" + e.getMessage()
                                     + "). Check the disk and the kernel log",
                     e);

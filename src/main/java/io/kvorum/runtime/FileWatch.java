@@ -46,7 +46,7 @@ public final class FileWatch {
     public void add(List<NamedFile> files, Consumer<List<String>> take) {
         for (NamedFile file : files) {
             if (file.isPipe()) {
-                LOG.info("{} is a pipe; waiting for input. To update it later, write to the pipe again", file.name());
+                LOG.info("{} is a pipe; waiting for input. To change the value, write to the pipe again", file.name());
                 pipe(file).awaitFirst();
             }
         }

@@ -73,7 +73,7 @@ public record NamedFile(String name, Path path, boolean isSecret) {
                 ? new IllegalArgumentException(name
                         + " does not name an existing file (the value is hidden in case it is a secret)."
                         + " Specify the path to a file that contains the secret, not the secret itself")
-                : unusable("there is no such file");
+                : unusable("no such file");
     }
 
     /** Says what is wrong with the file. */

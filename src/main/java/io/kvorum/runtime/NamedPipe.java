@@ -38,7 +38,7 @@ final class NamedPipe {
             throw failed;
         }
         if (text == null) {
-            throw file.unusable("it is a pipe or a device, and nothing has been written to it");
+            throw file.unusable("it is a pipe or device that has not provided any data yet");
         }
         return text;
     }

@@ -228,7 +228,7 @@ final class RocksTable implements Table {
 
     private static NotOpenedException noDescriptor(Throwable cause) {
         return new NotOpenedException(
-                "The disk engine has run out of file descriptors. Try again. If this persists, increase the open"
+                "The disk engine has run out of file descriptors. If retrying does not help, increase the open"
                         + " file limit (ulimit -n)",
                 cause);
     }

@@ -118,8 +118,8 @@ public final class OldRecords {
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The write was rejected because it came from a node that is no longer a member and may have"
-                            + " stale data. Send the request to a current member");
+                    "The write was rejected because it was sent through a node that is no longer a member and may"
+                            + " have stale data. Send the request to a current member");
         }
         return engine.merge(record);
     }

@@ -85,7 +85,7 @@ public final class RetryableWrite {
      * @param patienceMillis how long a healthy node may take to get to the write
      */
     public RequestOptions nextAttempt(long patienceMillis) {
-        Invariant.check(canRepeat(), "a retried write to have an id", () -> "no id for key \"" + key + "\"");
+        Invariant.check(canRepeat(), "a write id for the retry", () -> "null (key \"" + key + "\")");
         stopWaiting();
         awaited = true;
         window = null;

@@ -37,7 +37,7 @@ final class Summary {
     static Summary read(Table table, String actor) throws IOException {
         byte[] row = table.get(Rows.SUMMARY);
         if (row == null || row.length < HEAD || row[0] != FORMAT) {
-            throw new DamagedTableException("the table's summary row is missing or malformed", null);
+            throw new DamagedTableException("its metadata is missing or malformed", null);
         }
         ByteBuffer in = ByteBuffer.wrap(row).position(1);
         Summary summary = new Summary(actor);

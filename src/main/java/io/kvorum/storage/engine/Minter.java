@@ -42,8 +42,8 @@ final class Minter {
         long counterSeen = seen.get(actor);
         if (counterSeen > counter) {
             renew();
-            notices.accept("Other nodes have seen a write from this node that is missing from its data directory."
-                    + " The directory may have been restored from an older copy. No action is needed");
+            notices.accept("The data directory may have been restored from an older copy: it is missing one of this"
+                    + " node's earlier writes, which other nodes have seen. No action is needed");
         }
     }
 

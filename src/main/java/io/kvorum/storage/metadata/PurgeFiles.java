@@ -102,7 +102,7 @@ public final class PurgeFiles {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
             notices.accept("This node's data is out of date: some of its values appear to have been deleted on the"
                     + " other replicas, so they are being moved to " + asideFile
-                    + ". Write any values that you still need back to the cluster, then delete the file");
+                    + ". If you still need any of them, write them to the cluster again. Then delete the file");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -417,8 +417,8 @@ class KeyRoutesTest {
                 "{\"value\":\"\\udc00\\ud800\"} | unpaired surrogate",
                 "{\"valueBase64\":\"a\"} | is not valid base64",
                 "{\"valueBase64\":\"_-==\"} | is not valid base64",
-                "{\"value\":\"a\",\"contentType\":\"a\"} | must look like type/subtype",
-                "{\"valueBase64\":\"YQ==\",\"contentType\":\"a\\r\\nb/c\"} | must look like type/subtype",
+                "{\"value\":\"a\",\"contentType\":\"a\"} | must be a media type",
+                "{\"valueBase64\":\"YQ==\",\"contentType\":\"a\\r\\nb/c\"} | must be a media type",
                 "{\"value\":\"a\tb\"} | is not valid JSON",
                 "{\"value\":\"\\x41\"} | is not valid JSON",
             })

@@ -71,7 +71,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             saw("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
             saw("unfinished segment removed");
-        } else if (message.contains("have seen a write from this node")) {
+        } else if (message.contains("missing one of this node's earlier writes")) {
             saw("actor renewed, others remembered more");
         } else if (message.startsWith("This node's data is out of date")) {
             saw("values set aside");
