@@ -83,7 +83,8 @@ public record Caller(Kind kind, String name, Rights rights) {
         if (readable.isEmpty()) {
             throw new KvorumException(
                     FailureCode.FORBIDDEN,
-                    "Account \"" + name + "\" is not allowed to list these keys; " + reach(Rights.READ, rights.read()),
+                    "Account \"" + name + "\" is not allowed to list the requested keys; "
+                            + reach(Rights.READ, rights.read()),
                     Map.of("right", Rights.READ));
         }
         return readable;

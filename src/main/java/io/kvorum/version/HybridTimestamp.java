@@ -93,7 +93,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("A timestamp must look like 1763846033123.00007, got \"" + text + "\"");
+        return new IllegalArgumentException("a timestamp must look like 1763846033123.00007, got \"" + text + "\"");
     }
 
     /** Wall-clock part, milliseconds since 1970-01-01T00:00Z. */

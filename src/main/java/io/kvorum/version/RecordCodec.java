@@ -65,7 +65,7 @@ public final class RecordCodec {
 
     private static Record decode(byte[] line, boolean checkSpelling) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
-            throw MalformedRecordException.checksum("Checksum mismatch in a " + line.length + "-byte record");
+            throw MalformedRecordException.checksum("checksum mismatch in a " + line.length + "-byte record");
         }
         Record plain = PlainLine.recordOrNull(line);
         if (plain != null) {
@@ -76,7 +76,7 @@ public final class RecordCodec {
             return record;
         }
         if (!Arrays.equals(encode(record.key(), record.versioned()), line)) {
-            throw MalformedRecordException.content("Invalid record (the JSON is not in canonical form)");
+            throw MalformedRecordException.content("invalid record (the JSON is not in canonical form)");
         }
         return record;
     }
@@ -99,7 +99,7 @@ public final class RecordCodec {
             StrictJson.endAfterName(json);
             return new Record(key, Versioned.of(context, siblings, attributes), line);
         } catch (IOException | IllegalArgumentException e) {
-            throw MalformedRecordException.content("Invalid record (" + StrictJson.reason(e) + ")");
+            throw MalformedRecordException.content("invalid record (" + StrictJson.reason(e) + ")");
         }
     }
 

@@ -41,7 +41,7 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
                     FailureCode.ID_TOO_OLD,
                     "This attempt was not applied because the time range given in \"window\" ended "
                             + (time.millis() - to.millis())
-                            + " ms ago. Retry with a later, non-overlapping range");
+                            + " ms ago. Retry with a later range that does not overlap the previous one");
         }
     }
 

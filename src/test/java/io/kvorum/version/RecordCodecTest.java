@@ -157,7 +157,7 @@ class RecordCodecTest {
         assertThatThrownBy(() -> RecordCodec.decode(Checksum.seal(bytes, bytes.length)))
                 .isInstanceOfSatisfying(MalformedRecordException.class, e -> {
                     assertThat(e.checksumFailed()).isFalse();
-                    assertThat(e.getMessage()).startsWith("Invalid record (").doesNotContain("\n");
+                    assertThat(e.getMessage()).startsWith("invalid record (").doesNotContain("\n");
                 });
     }
 

@@ -57,10 +57,10 @@ public final class SpaceGuard {
             resampleLater();
             throw new KvorumException(
                     FailureCode.DISK_FULL,
-                    "Not enough disk space: " + usableBytes + " bytes are free, and "
-                            + (addsValue ? "writes" : "deletes") + " need at least "
+                    "Not enough disk space: " + usableBytes + " bytes are available, and "
+                            + (addsValue ? "writes" : "deletes") + " must leave at least "
                             + (addsValue ? reserveBytes : reserveBytes / 2)
-                            + ". Run \"kvorum usage\" to see what is using the space"
+                            + " bytes free. Run \"kvorum usage\" to see what is using the space"
                             + (pausing ? ". Once space is freed, writes may take up to 5 minutes to resume" : ""),
                     Map.of("usableBytes", usableBytes, "reserveBytes", reserveBytes));
         }

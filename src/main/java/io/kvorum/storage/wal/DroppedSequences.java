@@ -30,8 +30,8 @@ final class DroppedSequences {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "The write may or may not have been applied. So many writes have failed recently that the node"
-                            + " can no longer tell which ones succeeded");
+                    "The write may or may not have been applied. The node no longer remembers the outcome because"
+                            + " too many later writes have failed");
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {

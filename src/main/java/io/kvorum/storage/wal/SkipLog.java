@@ -67,7 +67,7 @@ public final class SkipLog {
         if (from < to) {
             String key = keyOf(line, from);
             place(file + " at bytes " + (offset + from) + ".." + (offset + to)
-                    + (key == null ? "" : " (key \"" + key + "\")"));
+                    + (key == null ? "" : " (record for the key \"" + key + "\")"));
         }
     }
 

@@ -88,7 +88,7 @@ class DiskTroubleTest {
         }
 
         assertThat(code(refusal)).isEqualTo(FailureCode.DISK_FULL);
-        assertThat(refusal).hasMessageContaining("deletes need at least 4000.");
+        assertThat(refusal).hasMessageContaining("deletes must leave at least 4000 bytes free.");
         assertThat(disk.usableBytes()).isBetween(3_000L, 4_000L);
     }
 

@@ -70,7 +70,7 @@ class SnapshotTest {
 
         assertThatIOException()
                 .isThrownBy(() -> writer.verify(StorageRig.settings()))
-                .withMessageContaining("Invalid record");
+                .withMessageContaining("invalid record");
     }
 
     @Test

@@ -38,8 +38,8 @@ final class EarlyDynamicProperties implements InstantiationAwareBeanPostProcesso
         for (String registrar : beans.getBeanNamesForType(DynamicPropertyRegistrar.class, true, false)) {
             if (beans.isCurrentlyInCreation(registrar)) {
                 LOG.warn(
-                        "The DynamicPropertyRegistrar \"{}\" cannot configure the Kvorum client because it depends on"
-                                + " the client, which is therefore created first",
+                        "The DynamicPropertyRegistrar \"{}\" depends on the Kvorum client, so its properties are"
+                                + " registered too late to configure that client",
                         registrar);
                 return;
             }

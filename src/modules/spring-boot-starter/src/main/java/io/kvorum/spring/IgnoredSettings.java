@@ -57,7 +57,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
         List<String> ignored = Stream.concat(
                         OF_CLIENT.stream().map(name -> "kvorum." + name).filter(this::isSet),
                         Stream.of(KvorumBuilderCustomizer.class, KvorumConnectionDetails.class)
-                                .flatMap(this::beansOf))
+                                .flatMap(this::beansOf)
+                                .map(name -> "the bean " + name))
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(

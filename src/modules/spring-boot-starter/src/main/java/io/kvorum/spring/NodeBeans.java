@@ -49,11 +49,11 @@ final class NodeBeans {
         }
         if (chosen.isEmpty() && !nodes.isEmpty() && !hasEndpoints(Binder.get(environment))) {
             LOG.warn(
-                    "{} is not set, so the client will connect to the default address instead of the embedded {} {}."
-                            + " To use an embedded node, move its bean to a @TestConfiguration, "
+                    "{} is not set, so the client will connect to the default address instead of an embedded node"
+                            + " ({}: {}). To use an embedded node, move its bean to a @TestConfiguration, "
                             + "or declare a KvorumConnectionDetails bean with its URL",
                     ENDPOINTS,
-                    nodes.size() == 1 ? "node" : "nodes",
+                    nodes.size() == 1 ? "bean" : "beans",
                     String.join(", ", nodes));
         }
         return chosen.stream()

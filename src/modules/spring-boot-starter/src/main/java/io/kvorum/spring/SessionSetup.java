@@ -55,7 +55,8 @@ final class SessionSetup {
                     .hasResult();
             if (!applied) {
                 LOG.warn(
-                        "{} has no effect, because it customizes another session store. Change its type to {}<{}>",
+                        "Ignoring the customizer {} because it is declared for another session store."
+                                + " Change its type to {}<{}>",
                         customizer.getClass().getName(),
                         type.getSimpleName(),
                         repository.getClass().getSimpleName());

@@ -101,7 +101,7 @@ class SessionAutoConfigurationIT {
                     assertThat(context.getBean(SessionEventsLifecycle.class).isRunning())
                             .isFalse();
                 });
-        assertThat(log).containsOnlyOnce("customizes another session store").contains("Use kvorum.session.save-mode");
+        assertThat(log).containsOnlyOnce("declared for another session store").contains("Use kvorum.session.save-mode");
     }
 
     static class ListenerMethod {

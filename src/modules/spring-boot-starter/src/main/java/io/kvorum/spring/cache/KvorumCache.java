@@ -87,7 +87,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         try {
             return Optional.of(CacheKeys.of(key));
         } catch (IllegalArgumentException e) {
-            log.skipped("was bypassed because the key cannot be used", e);
+            log.skipped("was bypassed because of an unsupported cache key", e);
             return Optional.empty();
         }
     }

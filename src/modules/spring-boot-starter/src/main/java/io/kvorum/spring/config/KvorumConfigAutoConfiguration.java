@@ -24,8 +24,8 @@ public final class KvorumConfigAutoConfiguration {
         return () -> Assert.state(
                 !refresh(context).orElse(false) || context.containsBean("kvorumConfigRefresher"),
                 "kvorum.config.refresh is true, but Spring Cloud's refresh support is not available. Add"
-                        + " org.springframework.cloud:spring-cloud-context, and do not disable"
-                        + " spring.cloud.refresh.enabled");
+                        + " org.springframework.cloud:spring-cloud-context, and make sure that"
+                        + " spring.cloud.refresh.enabled is not set to false");
     }
 
     private static BindResult<Boolean> refresh(ApplicationContext context) {

@@ -79,8 +79,8 @@ final class PrincipalIndex {
                     .map(SessionKeys::hash);
         } catch (ExpressionException | ClassCastException e) {
             LOG.warn(
-                    "A session cannot be looked up by principal name because the name could not be read from the"
-                            + " session attribute {}. Cause: {}",
+                    "Cannot read the principal name from the session attribute {}, so findByPrincipalName() will not"
+                            + " find this session. Cause: {}",
                     String.join(" or ", login.getAttributeNames()),
                     e.toString());
             return Optional.empty();

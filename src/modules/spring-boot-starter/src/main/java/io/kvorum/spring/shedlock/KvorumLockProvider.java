@@ -56,7 +56,8 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
             return kv.tryLock(job.getName(), options.lease(lease(job)).atLeast(job.getLockAtLeastFor()))
                     .map(lock -> hold(job, lock));
         } catch (KvorumException e) {
-            throw new LockException("Could not acquire the lock " + job.getName() + ". " + e.getMessage(), e);
+            throw new LockException(
+                    "Could not acquire the lock \"" + job.getName() + "\". Cause: " + e.getMessage(), e);
         }
     }
 
@@ -125,7 +126,8 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
                         ? Optional.of(new JobLock(job, lock))
                         : Optional.empty();
             } catch (KvorumException e) {
-                throw new LockException("Could not extend the lock " + job.getName() + ". " + e.getMessage(), e);
+                throw new LockException(
+                        "Could not extend the lock \"" + job.getName() + "\". Cause: " + e.getMessage(), e);
             }
         }
     }

@@ -72,6 +72,6 @@ class KvorumLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest
         });
         assertThatThrownBy(() -> new KvorumLockProvider(down).lock(lockConfig("report")))
                 .isInstanceOf(LockException.class)
-                .hasMessage("Could not acquire the lock report. No node answered");
+                .hasMessage("Could not acquire the lock \"report\". Cause: No node answered");
     }
 }
