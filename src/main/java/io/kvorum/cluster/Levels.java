@@ -156,7 +156,7 @@ public final class Levels {
             } else if (said.speaks() < level) {
                 reasons.add(id + " is limited to level " + said.speaks() + " by cluster.maxLevel");
             } else if (said.requires() < level) {
-                following.add(id + " is still switching to level " + level);
+                following.add(id + " is still preparing for level " + level);
             }
         }
         return reasons.isEmpty() ? following : reasons;

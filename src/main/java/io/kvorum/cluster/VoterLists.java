@@ -25,7 +25,7 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
         Voter.requireMark(origin);
         long most = lists.isEmpty() ? 0 : Integer.MAX_VALUE;
         if (Math.min(confirmations, settled) < 0 || Math.max(confirmations, settled) > most) {
-            throw new IllegalArgumentException("a counter is outside the range 0 to " + most);
+            throw new IllegalArgumentException("the counters in a voter list must be between 0 and " + most);
         }
     }
 

@@ -96,7 +96,8 @@ final class ConfigRules {
                 (settings, errors) -> {
                     long min = Math.addExact(Math.multiplyExact(factor, settings.get(base)), more);
                     if (settings.get(field) < min) {
-                        String expected = "at least " + min + "; " + stated(settings, base) + ", and " + why;
+                        String expected = "at least " + min + "; this minimum applies because " + stated(settings, base)
+                                + " and " + why;
                         report(settings, errors, field, expected);
                     }
                 },

@@ -80,8 +80,8 @@ public record HttpConfig(
             new TextsType(new TextType("a host name without a port", "^(" + Address.HOST_PATTERN + ")$")),
             List.of(),
             "Allowed Host headers, to prevent DNS rebinding. IP addresses, localhost and the http.advertised host"
-                    + " are always allowed. An empty list allows any host, but without authentication the web"
-                    + " console remains restricted.");
+                    + " are always allowed. An empty list allows any host (for the web console, only if"
+                    + " authentication is on).");
     static final ConfigField<List<String>> ORIGINS = ConfigField.of(
             "http.origins",
             new TextsType(new TextType(

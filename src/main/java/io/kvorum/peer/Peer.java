@@ -193,10 +193,10 @@ final class Peer {
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
-                LOG.info("Node {} at {} is not reachable yet, retrying: {}", node, address, reason);
+                LOG.info("Node {} at {} is not reachable yet (retrying): {}", node, address, reason);
             }
         } else if (!reported) {
-            LOG.warn("Node {} at {} is unavailable, retrying with backoff: {}", node, address, reason);
+            LOG.warn("Node {} at {} is unavailable (retrying with backoff): {}", node, address, reason);
             reported = true;
         }
         health.failed(now);

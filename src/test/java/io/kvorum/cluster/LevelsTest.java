@@ -77,7 +77,7 @@ class LevelsTest {
                         "node3 is limited to level 1 by cluster.maxLevel",
                         "node5 has not reported its protocol level yet");
         assertThat(levels.holdingBack(List.of("node1", "node4", "node6"), 2))
-                .containsExactly("node4 is still switching to level 2");
+                .containsExactly("node4 is still preparing for level 2");
     }
 
     @Test

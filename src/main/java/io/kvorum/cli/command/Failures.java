@@ -59,7 +59,8 @@ public final class Failures {
     private static String withRemedy(KvClientException failure) {
         String sentence = failure.detail().replaceFirst("\\.$", "") + ". ";
         if (failure.status() == FailureCode.UNAUTHENTICATED.status()) {
-            return sentence + "To supply a token, use --token-file FILE or set " + CredentialOptions.TOKEN_VARIABLE;
+            return sentence + "This command reads the token from --token-file FILE or the environment variable "
+                    + CredentialOptions.TOKEN_VARIABLE;
         }
         return failure.codeText().equals(FailureCode.TLS_REQUIRED.code())
                 ? sentence + "If the node's certificate is from a private CA, also pass --cacert FILE"

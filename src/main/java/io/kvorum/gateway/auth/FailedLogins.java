@@ -33,13 +33,14 @@ public final class FailedLogins {
     public Penalty add(String address, KvorumException refusal) {
         int count = strikes.add(source(address));
         return new Penalty(
-                count < MOST ? refusal : tooMany("Latest failure: " + refusal.getMessage()),
+                count < MOST ? refusal : tooMany(". Latest failure: " + refusal.getMessage()),
                 Math.max(0, count - FREE) * STEP_MILLIS);
     }
 
-    static KvorumException tooMany(String why) {
+    /** {@code rest} continues the first sentence, and begins with its punctuation. */
+    static KvorumException tooMany(String rest) {
         return new KvorumException(
-                FailureCode.TOO_MANY_FAILED_LOGINS, "Too many failed logins from this address. " + why);
+                FailureCode.TOO_MANY_FAILED_LOGINS, "Too many failed logins from this address" + rest);
     }
 
     /** With IPv6 one machine has a whole network to choose from. */

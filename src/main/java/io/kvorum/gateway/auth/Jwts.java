@@ -97,7 +97,7 @@ final class Jwts {
 
     private Verdict check(String token, String source) {
         if (forgeries.isOut(source)) {
-            throw FailedLogins.tooMany("The JWT was rejected without being verified; retry in a second");
+            throw FailedLogins.tooMany(", so the JWT was not verified. Retry in a second");
         }
         JsonObject claims = keys.claims(token);
         if (claims == null) {
