@@ -180,7 +180,7 @@ final class Lease {
             etag = read.etag();
             renew(attempt + 1);
         } else {
-            lose(read.found() ? "Another holder has acquired the lock" : "The lock's key no longer exists");
+            lose(read.found() ? "The lock is now held by another owner" : "The lock's key no longer exists");
         }
     }
 

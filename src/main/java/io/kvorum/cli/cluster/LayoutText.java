@@ -55,8 +55,8 @@ final class LayoutText {
                     Figures.size(node.getLong(store + "LimitBytes")));
         }
         return "From " + layout(plan.getJsonObject("from")) + "\nto   " + layout(plan.getJsonObject("to")) + "\n\n"
-                + table + "\n\n" + Figures.percent(plan.getDouble("copiesMoved")) + " of the new layout's data must be"
-                + " copied.";
+                + table + "\n\n" + Figures.percent(plan.getDouble("copiesMoved")) + " of the data in the new layout"
+                + " must be copied from other nodes.";
     }
 
     static String unchanged(JsonObject layout) {

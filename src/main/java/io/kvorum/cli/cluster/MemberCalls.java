@@ -141,7 +141,7 @@ final class MemberCalls {
                 throw new CliException(
                         Failures.exitStatus(failure),
                         Failures.name(failure),
-                        "The change was made, but its progress could not be checked because " + why);
+                        "The change was accepted, but its progress could not be checked because " + why);
             }
         }
     }

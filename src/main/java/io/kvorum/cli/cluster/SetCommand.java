@@ -86,8 +86,8 @@ public final class SetCommand extends ClientCommand {
     @Option(
             names = "--peers-file",
             paramLabel = "FILE",
-            description = "File listing the currently deployed nodes (id=host:port,...). If --keep includes all of"
-                    + " them, or the file does not exist, the command does nothing.")
+            description = "File listing the currently deployed nodes (id=host:port,...). The command does nothing if"
+                    + " --keep includes every node in FILE, or if FILE does not exist.")
     private String peersFile;
 
     @Option(

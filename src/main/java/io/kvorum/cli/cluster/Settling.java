@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** How far the members are with a change of their list, by what each of them says of itself. */
 final class Settling {
@@ -107,14 +106,15 @@ final class Settling {
      *
      * @param safe what may be done if they have followed
      */
-    String conclusion(String safe) {
-        String reasons = hindrances.entrySet().stream()
-                .map(reason -> "Conditional writes are unavailable on " + LayoutText.listed(reason.getValue()) + ". "
-                        + reason.getKey())
-                .collect(Collectors.joining(". "));
-        return hindrances.isEmpty()
-                ? "all keys have been transferred; " + safe
-                : "do not stop any node yet; removed nodes may still be needed for recovery. " + reasons;
+    List<String> conclusion(String safe) {
+        if (hindrances.isEmpty()) {
+            return List.of("all keys have been transferred; " + safe);
+        }
+        List<String> lines = new ArrayList<>();
+        hindrances.forEach((reason, ids) ->
+                lines.add("conditional writes are unavailable on " + LayoutText.listed(ids) + ". " + reason));
+        lines.add("do not stop any node yet, because removed nodes may still be needed for recovery");
+        return lines;
     }
 
     boolean isSilent(String id) {

@@ -38,7 +38,7 @@ final class Waiting implements AutoCloseable {
         while (true) {
             Settling now = session.await(members.look());
             if (now.isDone()) {
-                tell(now.conclusion(safe));
+                now.conclusion(safe).forEach(this::tell);
                 return;
             }
             members.requireAccess(now::isSilent);

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
             "0:the amount was added",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:the result would violate --min or --max or overflow 64 bits, the current value is not an integer,"
-                    + " or the cluster does not support this command",
+            "4:the result would be below --min, above --max or outside the 64-bit range; the current value is not an"
+                    + " integer; or the cluster does not support this command",
             ExitStatusHelp.NO_WRITE_QUORUM
         },
         footer = {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
             "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {
-            "%nKeys that a shell could misread, such as those with spaces or newlines, are printed as"
-                    + " --key=my%%20key. Other commands accept this form in place of the key.",
+            "%nKeys that a shell could misread, such as those with spaces or newlines, are printed percent-encoded,"
+                    + " as in --key=my%%20key. Other commands accept this form in place of the key.",
             "%nExamples:",
             "  kvorum list",
             "  kvorum list user: --long",

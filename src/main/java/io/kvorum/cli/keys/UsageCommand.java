@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
-            "%nSizes count one copy of each live key and its value. Quota usage is measured on the node that"
-                    + " responds, and also includes metadata, tombstones and expired values.",
+            "%nSizes include live keys and their values, not counting replicas. Quota usage is measured on the node"
+                    + " that responds, and also includes metadata, tombstones and expired values.",
             "%nExamples:",
             "  kvorum usage",
             "  kvorum usage spring-cache: --top 50",

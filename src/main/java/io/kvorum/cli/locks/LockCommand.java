@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
                     + " until the command and all its background jobs have exited."
         },
         exitCodeList = {
-            "any:COMMAND's own exit status, which can be the same as one listed below",
+            "any:the exit status of COMMAND is passed through, even if it matches a status listed below",
             "0:the command was skipped because another client held the lock (only with --skip-if-held)",
             "1:the lock was lost and the command was terminated, or the node rejected the request",
             "2:invalid usage",

@@ -111,7 +111,7 @@ public final class NodeLauncher implements ServerLauncher {
                 .build();
         LOG.info("Using the {} socket transport", transport.name());
         if (eventLoops > 1) {
-            LOG.info("The node has {} event loops (node.eventLoops)", eventLoops);
+            LOG.info("Using {} event loops (node.eventLoops)", eventLoops);
         }
         return vertx;
     }

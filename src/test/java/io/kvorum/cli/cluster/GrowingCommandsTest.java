@@ -70,7 +70,7 @@ class GrowingCommandsTest extends CliTest {
             Outcome grown =
                     run(first, "cluster", "set", "--n", "3", "--members", "node1,node2,node3", "--wait-seconds", "30");
             assertThat(grown.err()).endsWith("the layout is n=3 w=2 r=2, zones off, 3 members\n");
-            assertThat(grown.out()).contains("33.3% of the new layout's data must be copied.");
+            assertThat(grown.out()).contains("33.3% of the data in the new layout must be copied from other nodes.");
             assertThat(run(third, "get", "cart", "--r", "all").succeeded().out())
                     .startsWith("milk");
             assertThat(run(third, "cluster", "set", "--members", "node1,node2,node3", "--wait")

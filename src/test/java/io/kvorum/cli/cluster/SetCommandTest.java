@@ -62,7 +62,7 @@ class SetCommandTest extends CliTest {
                         "ID  HOLDS  WILL-HOLD  MEMORY  PEAK    LIMIT",
                         "a   50.0%  100.0%     1.0KiB  2.0KiB  4.0KiB",
                         "",
-                        "50.0% of the new layout's data must be copied.");
+                        "50.0% of the data in the new layout must be copied from other nodes.");
         assertThat(node.lastRequest())
                 .isEqualTo(JsonObject.of("n", 2, "zones", false, "members", JsonArray.of("a"), "dryRun", true));
     }

@@ -3,6 +3,7 @@ package io.kvorum.replication.paxos.voters;
 import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,7 +14,8 @@ import java.util.List;
  */
 record StallReason(String text, boolean mayPass) {
     static final StallReason STARTING = new StallReason("Waiting to hear from another member after startup", true);
-    static final StallReason DISK = new StallReason("Cannot write voters.json. Free up disk space", false);
+    static final StallReason DISK =
+            new StallReason("The list of voting nodes cannot be saved to voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
             "make sure that all former members are permanently stopped, then run \"kvorum cluster confirm\"";
@@ -104,18 +106,22 @@ record StallReason(String text, boolean mayPass) {
     }
 
     private static String described(StatusTally tally, List<Voter> voters) {
-        if (voters.size() > 1 && voters.stream().noneMatch(voter -> tally.answers(voter.id()))) {
-            return names(voters.stream().map(Voter::id).toList()) + " are not responding";
+        List<String> silent = new ArrayList<>();
+        List<String> clauses = new ArrayList<>();
+        for (Voter voter : voters) {
+            if (tally.answers(voter.id())) {
+                clauses.add(voter.id() + " " + fate(tally, voter));
+            } else {
+                silent.add(voter.id());
+            }
         }
-        return names(voters.stream()
-                .map(voter -> voter.id() + " " + fate(tally, voter))
-                .toList());
+        if (!silent.isEmpty()) {
+            clauses.add(0, names(silent) + (silent.size() == 1 ? " is" : " are") + " not responding");
+        }
+        return names(clauses);
     }
 
     private static String fate(StatusTally tally, Voter voter) {
-        if (!tally.answers(voter.id())) {
-            return "is not responding";
-        }
         return tally.reportOf(voter) == null ? "has lost its data" : "has a different list of voting nodes";
     }
 
