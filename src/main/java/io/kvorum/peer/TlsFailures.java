@@ -70,11 +70,12 @@ final class TlsFailures {
         return unsent(
                 (found == null
                                 ? "its certificate " + subject
-                                        + " is not a node certificate. Issue one from the cluster's CA that allows"
-                                        + " serverAuth and clientAuth and has the node id as its only common name"
+                                        + " is not a node certificate. Use the cluster's CA to issue a certificate"
+                                        + " that allows serverAuth and clientAuth and has the node id as its only"
+                                        + " common name"
                                 : "its certificate belongs to " + found + ", not " + meant
-                                        + ". Check the address, and that the common name is the node id or"
-                                        + " tls.nodeCommonName")
+                                        + ". Check that the address is correct and that the certificate's common"
+                                        + " name is the node id or tls.nodeCommonName")
                         + ". To authenticate with a shared secret instead, give all nodes the same"
                         + " access.clusterSecretFile",
                 null);

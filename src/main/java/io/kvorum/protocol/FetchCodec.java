@@ -193,8 +193,8 @@ public final class FetchCodec {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 WHAT
-                        + " must contain one key per line, either as a JSON string or as {\"key\": …, \"digest\": …} with the digest of"
-                        + " the sender's record");
+                        + " must contain one key per line, either as a JSON string or as {\"key\": …, \"digest\": …},"
+                        + " where \"digest\" is the digest of the sender's record");
     }
 
     /**

@@ -197,7 +197,7 @@ public final class VoteCodec {
                     head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
             return Vote.failed(new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, "Received an invalid response (" + e.getMessage() + ")"));
+                    FailureCode.OUTCOME_UNKNOWN, "The node's response is invalid (" + e.getMessage() + ")"));
         }
     }
 

@@ -104,8 +104,8 @@ final class LeaderCalls implements Executor {
             interrupt();
             if (!returnsInTime()) {
                 LOG.warn(
-                        "Lost leadership in election {} while the listener is still running elected(). Calling"
-                                + " revoked() concurrently",
+                        "Leadership in election {} has ended, but the listener's elected() has not returned, so"
+                                + " revoked() will run concurrently with it",
                         Json.encode(name));
                 next.run();
             }

@@ -71,7 +71,9 @@ final class MoveWait {
                     ? summary(members.client(newest.getKey()))
                     : null;
             if (summary == null) {
-                String lead = state == State.UNHEARD ? "waiting for the nodes to confirm the change. " : "waiting: ";
+                String lead = state == State.UNHEARD
+                        ? "waiting for the nodes to confirm the change. "
+                        : "the change is in progress. ";
                 waiting.pause(lead + now, !now.equals(before));
             } else {
                 waiting.progress(summary, !now.equals(before));

@@ -127,7 +127,7 @@ final class StoreWalks {
                             .thenComparingLong(walk -> now - walk.usedNanos))
                     .orElseThrow(() -> new KvorumException(
                             FailureCode.OVERLOADED,
-                            "The node has reached its limit of " + MAX_WALKS + " concurrent scans")));
+                            "Too many scans are in progress (the limit is " + MAX_WALKS + ")")));
         }
         OpenWalk walk = new OpenWalk(opened++);
         walks.add(walk);

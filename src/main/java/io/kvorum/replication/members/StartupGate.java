@@ -84,8 +84,8 @@ public final class StartupGate {
                         : Future.failedFuture(
                                 new KvorumException(
                                         FailureCode.NOT_READY,
-                                        "The node is new and is waiting to hear from another member, because its"
-                                                + " own member list may be out of date")));
+                                        "The node is new and cannot accept writes until it has checked its member"
+                                                + " list with another node")));
     }
 
     private Future<Void> ended() {

@@ -203,7 +203,7 @@ class SetCommandTest extends CliTest {
 
         Outcome outcome = run("cluster", "set", "--members", "a", "--wait-seconds", "2");
 
-        assertThat(outcome.err()).startsWith("kvorum: waiting: ");
+        assertThat(outcome.err()).startsWith("kvorum: retrying the request. Last error: ");
         assertThat(outcome.exit()).isEqualTo(3);
         assertThat(node.requests()).hasSizeGreaterThan(3);
     }

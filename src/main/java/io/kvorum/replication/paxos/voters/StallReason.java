@@ -13,7 +13,8 @@ import java.util.List;
  * @param mayPass whether it may be over in a moment although nobody does anything
  */
 record StallReason(String text, boolean mayPass) {
-    static final StallReason STARTING = new StallReason("Waiting to hear from another member after startup", true);
+    static final StallReason STARTING =
+            new StallReason("A node that has just started must first hear from another member", true);
     static final StallReason DISK =
             new StallReason("The list of voting nodes cannot be saved to voters.json. Free up disk space", false);
 
@@ -39,8 +40,8 @@ record StallReason(String text, boolean mayPass) {
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "The list of voting nodes is different on " + names(tally.rivals()) + ". If this persists, "
-                            + CONFIRM,
+                    "A conflicting list of voting nodes was reported by " + names(tally.rivals())
+                            + ". If this persists, " + CONFIRM,
                     true);
         }
         if (!tally.isUpToDate()) {
@@ -98,7 +99,8 @@ record StallReason(String text, boolean mayPass) {
                         + (gone.isEmpty() ? "" : ", but " + described(tally, gone))
                         + (troubles.isEmpty()
                                 ? ""
-                                : ". The last attempt failed (" + String.join("; ", troubles) + ") and will be retried")
+                                : ". The last attempt failed and will be retried. Cause: "
+                                        + String.join("; ", troubles))
                         + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for the copy to finish" : "")
                         + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM
                         + " to continue with the surviving data",
