@@ -383,8 +383,7 @@ public record KvClientOptions(
 
     private static void checkPositive(String option, int value) {
         if (value < 1) {
-            throw new IllegalArgumentException(
-                    "The client option \"" + option + "\" must be at least 1, got " + value);
+            throw new IllegalArgumentException("The client option \"" + option + "\" must be at least 1, got " + value);
         }
     }
 }

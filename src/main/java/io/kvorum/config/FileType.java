@@ -6,9 +6,7 @@ import io.vertx.core.json.JsonObject;
 /** The path of a file that may hold a secret. What is no path is not repeated in the error: it may be the secret itself. */
 final class FileType extends ConfigType<String> {
     private static final TextType PATH = new TextType(
-            "a file path",
-            "^[^\\x00\\r\\n]{1,4096}$",
-            text -> NodeConfig.isPath(text) && !text.contains("-----BEGIN"));
+            "a file path", "^[^\\x00\\r\\n]{1,4096}$", text -> NodeConfig.isPath(text) && !text.contains("-----BEGIN"));
     private static final String UNSHOWN = "an invalid value (hidden in case it is a secret)";
 
     private FileType() {}

@@ -112,7 +112,8 @@ public final class FileWatch {
                 executor.execute(this::look);
             } else if (before == PATIENT_LOOKS) {
                 report("Timed out reading "
-                        + String.join(" or ", files.stream().map(NamedFile::name).toList())
+                        + String.join(
+                                " or ", files.stream().map(NamedFile::name).toList())
                         + ". Check the file system");
             }
         }

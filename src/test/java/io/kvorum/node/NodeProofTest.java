@@ -206,8 +206,8 @@ class NodeProofTest {
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
             account("node1", null, true);
-            eventually(() ->
-                    log.all().toString().contains("Member node1 may be a client posing as a node, because the"));
+            eventually(
+                    () -> log.all().toString().contains("Member node1 may be a client posing as a node, because the"));
         }
 
         awaitWriteToBoth();

@@ -215,7 +215,9 @@ public final class SetCommand extends ClientCommand {
                 if (!wait.isWanted() || !mayPass(e) || waiting.isOver()) {
                     throw e;
                 }
-                waiting.pause("retrying the request. Last error: " + e.detail(), !e.detail().equals(before));
+                waiting.pause(
+                        "retrying the request. Last error: " + e.detail(),
+                        !e.detail().equals(before));
                 before = e.detail();
             }
         }

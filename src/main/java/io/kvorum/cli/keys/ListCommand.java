@@ -71,9 +71,7 @@ public final class ListCommand extends ClientCommand {
             description = "Start after this key. Give the key as \"kvorum list\" prints it.")
     private String after;
 
-    @Option(
-            names = "--partial",
-            description = "If too few replicas respond, print a partial list instead of failing.")
+    @Option(names = "--partial", description = "If too few replicas respond, print a partial list instead of failing.")
     private boolean partial;
 
     @Mixin

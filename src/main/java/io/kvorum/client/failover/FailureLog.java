@@ -67,7 +67,8 @@ public final class FailureLog {
 
     /** A sentence for each endpoint, or one for all of them when they only had full queues. */
     private String sentences() {
-        boolean areAllFull = troubles.keySet().stream().allMatch(e -> fullQueue(e).equals(troubles.get(e)));
+        boolean areAllFull =
+                troubles.keySet().stream().allMatch(e -> fullQueue(e).equals(troubles.get(e)));
         if (troubles.size() > 1 && areAllFull) {
             return "The client's request queues for " + troubles.size() + " endpoints are full (waitQueue is "
                     + options.waitQueue() + ")";

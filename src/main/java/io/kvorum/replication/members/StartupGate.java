@@ -78,14 +78,12 @@ public final class StartupGate {
         if (contact.isComplete()) {
             contact = pingAll.get();
         }
-        return contact.compose(
-                asked -> incarnations.isAcquainted()
-                        ? ended()
-                        : Future.failedFuture(
-                                new KvorumException(
-                                        FailureCode.NOT_READY,
-                                        "The node is new and cannot accept writes until it has checked its member"
-                                                + " list with another node")));
+        return contact.compose(asked -> incarnations.isAcquainted()
+                ? ended()
+                : Future.failedFuture(new KvorumException(
+                        FailureCode.NOT_READY,
+                        "The node is new and cannot accept writes until it has checked its member"
+                                + " list with another node")));
     }
 
     private Future<Void> ended() {
