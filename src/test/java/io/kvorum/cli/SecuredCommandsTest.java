@@ -149,7 +149,7 @@ class SecuredCommandsTest extends CliTest {
                 .contains("--cacert");
         as("shop", "lock", "a", "--", "true").failed(1, "forbidden");
         stdin = "{\"shop/a\":1,\"bank/a\":2}".getBytes(UTF_8);
-        assertThat(as("shop", "import", "-").err()).contains("(forbidden)", "Wrote 1 key;");
+        assertThat(as("shop", "import", "-").err()).contains("(forbidden)", "Wrote 1 key.");
     }
 
     @ParameterizedTest

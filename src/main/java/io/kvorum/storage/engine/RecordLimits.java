@@ -75,7 +75,7 @@ final class RecordLimits {
             throw new KvorumException(
                     FailureCode.NOT_READY,
                     "Node " + settings.nodeId() + " cannot accept this write until it has confirmed that all members"
-                            + " have been upgraded. Try again later");
+                            + " have been upgraded to protocol level " + needed + ". Try again later");
         }
     }
 

@@ -83,7 +83,7 @@ class MovePlannerTest {
     @Test
     void no_move_begins_while_a_member_is_down_or_receives_or_the_voters_lack_keys() {
         votersAreSettled = false;
-        assertThat(waited(waiting).detail()).contains("voters");
+        assertThat(waited(waiting).detail()).contains("still applying the last membership change");
 
         down.add("a");
         unusual.put("c", new Readiness(0, 0, Copy.OPEN));

@@ -65,7 +65,7 @@ class StormTest {
             rig.append("k" + random.nextInt(12), value);
         } catch (KvorumException e) {
             // Full, and refused before it was appended.
-            assertThat(e).hasMessageContaining("reserve");
+            assertThat(e).hasMessageContaining("must leave at least");
         }
     }
 
