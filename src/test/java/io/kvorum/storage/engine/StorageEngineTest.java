@@ -247,7 +247,7 @@ class StorageEngineTest {
         String before = rig.engine.actor();
         rig.engine.merge(foreign("k", before, 100, now(), "from a life that was restored over"));
         assertThat(rig.engine.actor()).isNotEqualTo(before).startsWith("node1@");
-        assertThat(rig.notices).singleElement().asString().contains("one of its own writes");
+        assertThat(rig.notices).singleElement().asString().contains("missing one of this node's earlier writes");
         rig.put("k", "2");
         assertThat(rig.value("k")).isEqualTo("2");
 
