@@ -150,7 +150,7 @@ public final class Levels {
         for (String id : members) {
             SpokenLevels said = said(id);
             if (!id.equals(node) && !heard.containsKey(id)) {
-                reasons.add(id + " has not reported its protocol level yet");
+                reasons.add(id + " has not reported its protocol level");
             } else if (said.build() < level) {
                 reasons.add(id + " runs a version that supports only level " + said.build());
             } else if (said.speaks() < level) {

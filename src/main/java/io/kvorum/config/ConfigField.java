@@ -125,7 +125,7 @@ public final class ConfigField<T> {
     /** The rule as JSON Schema, with description and, where it does not depend on other settings, default. */
     public JsonObject schema() {
         String derivation = derivedDefault.isEmpty() ? "" : " Default: " + derivedDefault + ".";
-        String text = (unit.isEmpty() ? "" : "In " + unit + ". ") + description + derivation;
+        String text = description + (unit.isEmpty() ? "" : " Unit: " + unit + ".") + derivation;
         JsonObject schema = new JsonObject().put("description", text);
         schema.mergeIn(type.schema());
         return derivedDefault.isEmpty() ? schema.put("default", type.toJson(defaultValue)) : schema;

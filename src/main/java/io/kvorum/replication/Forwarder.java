@@ -174,7 +174,7 @@ public final class Forwarder {
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
                                     "The write may or may not have been applied, because an earlier attempt was not"
-                                            + " confirmed and the retry failed. " + why.getMessage())
+                                            + " confirmed. The retry failed: " + why.getMessage())
                             : why);
         }
 

@@ -75,7 +75,7 @@ class LevelsTest {
                 .containsExactly(
                         "node2 runs a version that supports only level 1",
                         "node3 is limited to level 1 by cluster.maxLevel",
-                        "node5 has not reported its protocol level yet");
+                        "node5 has not reported its protocol level");
         assertThat(levels.holdingBack(List.of("node1", "node4", "node6"), 2))
                 .containsExactly("node4 is still preparing for level 2");
     }

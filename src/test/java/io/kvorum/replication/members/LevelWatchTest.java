@@ -162,7 +162,7 @@ class LevelWatchTest implements LevelWatch.Ports {
         Future<Void> late = watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
         assertThat(late.isComplete()).isFalse();
         time.advance(500);
-        assertThat(late.cause()).hasMessageContaining("node2 has not reported its protocol level yet");
+        assertThat(late.cause()).hasMessageContaining("node2 has not reported its protocol level");
         watch.hear("node2", null);
         written();
         assertThat(watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000)).cause())

@@ -110,7 +110,7 @@ public final class VoteGate {
         View now = view();
         List<String> replicas = now == null ? null : now.replicas(key);
         if (replicas == null) {
-            throw watch.refuse("cannot serve conditional writes or linearizable reads");
+            throw watch.refuse("cannot yet serve conditional writes or linearizable reads");
         }
         return new Electorate(
                 now.list(),
@@ -125,7 +125,7 @@ public final class VoteGate {
             return watch.refuse("cannot take part in this request");
         }
         if (!now.hasVote(key)) {
-            return watch.refuse("cannot serve conditional writes or linearizable reads for this key");
+            return watch.refuse("cannot yet serve conditional writes or linearizable reads for this key");
         }
         return readGate.refusal(key);
     }

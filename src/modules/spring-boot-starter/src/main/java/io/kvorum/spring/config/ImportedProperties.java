@@ -118,8 +118,8 @@ final class ImportedProperties extends MapPropertySource {
             if (READ_BEFORE_IMPORT.stream().anyMatch(property::startsWith)) {
                 throw unusable(
                         entry,
-                        "profiles and imports are resolved before any keys are loaded from Kvorum. Set this property"
-                                + " in the application's own configuration");
+                        "Spring resolves profiles and spring.config.import before it loads keys from Kvorum. Set this"
+                                + " property in the application's own configuration");
             }
             if (properties.put(property, text(entry)) != null) {
                 throw unusable(

@@ -163,7 +163,7 @@ class ConfigImportIT {
             kvorum:                 | a=b                        | expected a single key prefix
             kvorum:twice/           | a=b                        | another key maps to the same property
             kvorum:bytes/           | a=b                        | The key bytes/a cannot be imported
-            kvorum:late/            | a=b                        | profiles and imports are resolved
+            kvorum:late/            | a=b                        | Spring resolves profiles
             optional:kvorum:absent/ | kvorum.endpoint=a          | were left unbound
             optional:kvorum:absent/ | kvorum.ssl.bundle=absent   | Property kvorum.ssl.bundle
             optional:kvorum:absent/ | kvorum.config.refresh=true | spring-cloud-context
