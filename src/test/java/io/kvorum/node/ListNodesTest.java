@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListNodesTest extends NodesTest {
@@ -85,6 +86,7 @@ class ListNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void lists_go_on_in_a_cluster_of_five_while_members_join_and_leave() {
         nodes.start(5);
         put(60);

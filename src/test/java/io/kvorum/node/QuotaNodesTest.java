@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class QuotaNodesTest extends CliTest {
     }
 
     @Test
+    @Tag("long")
     void a_cache_writes_three_times_the_room_while_logins_and_locks_never_fail() {
         double room = IDS.stream()
                 .mapToDouble(

@@ -98,6 +98,7 @@ class RangeTransferNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void a_join_that_a_stop_of_the_joiner_interrupted_goes_on_after_its_restart() {
         start(3);
         // With two of the three sources gone the joiner can learn the list and cannot receive enough.

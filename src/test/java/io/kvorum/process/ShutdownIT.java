@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class ShutdownIT {
 
     /** A pipe that nobody writes to is a log that takes long to read. */
     @Test
+    @Tag("long")
     void a_stop_while_the_node_reads_its_log_is_no_failure() throws Exception {
         node.process().kill();
         Path snapshot = directory.resolve("kv-data/node1/snapshot.json");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class StartupIT {
     }
 
     @Test
+    @Tag("long")
     void a_node_that_shall_stop_when_ready_starts_and_stops_cleanly() {
         List<String> arguments = List.of(
                 "server", "--stop-when-ready", "--addr", ":0", "--data-dir", directory.toString(), "--id", "n1");

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -135,6 +136,7 @@ class WakeupsTest {
     }
 
     @Test
+    @Tag("long")
     void hundreds_of_programs_do_not_all_ask_at_each_release() {
         Lease holder = cluster.await(take());
         List<Lease> served = new ArrayList<>();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,6 +66,7 @@ class StoredNodesTest {
 
     @ParameterizedTest
     @MethodSource("stored")
+    @Tag("long")
     void nodes_start_at_new_addresses_and_answer_for_every_key(StoredNodes stored) throws IOException {
         stored.unpack(directory);
         SampleKeys keys = stored.build().keys();

@@ -23,6 +23,7 @@ class WatchSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void same_seed_gives_the_same_run() {
         assertThat(Simulation.runWatching(6, Tuning.draw(6), null).traceHash())
                 .isEqualTo(Simulation.runWatching(6, Tuning.draw(6), null).traceHash());

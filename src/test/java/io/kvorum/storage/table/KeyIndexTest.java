@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyIndexTest {
@@ -99,6 +100,7 @@ class KeyIndexTest {
 
     /** A block is a few bytes longer than its keys, and those that lose most of them become one. */
     @Test
+    @Tag("long")
     void memory_follows_the_keys_whichever_go() {
         Random random = new Random(Seeds.seed());
         NavigableSet<byte[]> model = sorted();
