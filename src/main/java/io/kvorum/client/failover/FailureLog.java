@@ -44,7 +44,7 @@ public final class FailureLog {
         }
     }
 
-    /** @param sentence names the endpoint, and has no final period */
+    /** Notes why an endpoint failed, in a sentence that names the endpoint and has no final period. */
     public void add(Endpoint endpoint, String sentence) {
         troubles.put(endpoint, sentence);
     }

@@ -12,7 +12,7 @@ import java.util.OptionalDouble;
 /**
  * How far a change of the layout is.
  *
- * @param summary in one line, like {@code moving from n=1 to n=3: 62%, waits for node3}
+ * @param summary in one line, like {@code moving from n=1 to n=3: 62%, waiting for node3}
  * @param copied the mean of what the nodes have copied, 0 to 1; null unless a move under way copies keys
  * @param waitsFor the nodes that the next step needs, sorted
  * @param detail what it waits for, and what helps
