@@ -113,8 +113,7 @@ class HttpKvClientTest extends KvClientContract {
         KvClient careful =
                 KvClient.http(vertx, KvClientOptions.of(node.endpoint()).maxAnswerBytes(1000));
         await(client.put("k", "x".repeat(2000)));
-        assertThat(failure(careful.get("k"), UnavailableException.class))
-                .hasMessageContaining("longer than 1000 bytes");
+        assertThat(failure(careful.get("k"), UnavailableException.class)).hasMessageContaining("limit of 1000 bytes");
         await(careful.close());
     }
 

@@ -83,7 +83,7 @@ class OptionsTest {
             value = {
                 "{} | \"endpoints\" must be a JSON array of strings",
                 "{\"endpoints\":\"h:1\"} | \"endpoints\" must be a JSON array of strings, as in {\"endpoints\": [\"localhost:8080\"]}, got h:1",
-                "{\"endpoints\":[7]} | \"endpoints\" must be a list",
+                "{\"endpoints\":[7]} | \"endpoints\" must be a JSON array",
                 "{\"endpoints\":[]} | at least one endpoint",
                 "{\"endpoints\":[\"ftp://h\"]} | An endpoint must look like",
                 "{\"endpoints\":[\"h:1\"],\"timeout\":5} | unknown field \"timeout\". Valid fields: backoffMs, batching,"

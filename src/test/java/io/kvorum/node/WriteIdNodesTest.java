@@ -93,7 +93,7 @@ class WriteIdNodesTest {
             DELETE | /kv/k?id=9763846033123-fast              | 400 | ahead of the cluster
             DELETE | /kv/k?id=1463846033123-slow              | 504 | The write id has expired
             DELETE | /kv/k?id=1463846033123-slow&first=true   | 503 | with a new id
-            DELETE | /kv/k?first=true                         | 400 | require "id"
+            DELETE | /kv/k?first=true                         | 400 | only be used with "id"
             DELETE | /kv/k?id=5-c&done=5                      | 400 | must be earlier
             DELETE | /kv/k?id=5-c&window=4-9                  | 400 | must start at or after
             DELETE | /kv/k?id=5-c&window=9-9                  | 400 | two Unix times in milliseconds

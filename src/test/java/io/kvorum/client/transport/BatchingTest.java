@@ -489,7 +489,7 @@ class BatchingTest {
         release()
                 .response()
                 .end("[" + done(1, "a").replace("\"v\"", "\"" + "v".repeat(500) + "\"") + "," + done(2, "b") + "]");
-        assertThat(failure(tooLong, UnknownOutcomeException.class)).hasMessageContaining("longer than 100 bytes");
+        assertThat(failure(tooLong, UnknownOutcomeException.class)).hasMessageContaining("limit of 100 bytes");
         await(other);
     }
 
