@@ -69,7 +69,7 @@ class SecuredClusterIT {
             nodes.forEach(this::assertRightsHold);
             assertThat(cluster.container(1).getLogs())
                     .as("loads without a place to unpack it")
-                    .contains("using BoringSSL");
+                    .contains("provided by BoringSSL");
 
             try (SteadyClients clients = new SteadyClients("shop/", nodes.subList(0, 2))) {
                 clients.awaitProgress();
