@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// A history has 100 calls, and the earlier attempts of repeated plain writes.
-	mostCalls = 128
+	// A history has 100 calls, and up to four earlier attempts of each repeated plain write.
+	mostCalls = 512
 	// Later than every moment, and small enough to add a duration to.
 	never = 1 << 61
 )
@@ -45,6 +45,13 @@ type call struct {
 
 var endOfHistory = &call{}
 
+// A bitSet holds numbers below mostCalls. The search copies it at every step.
+type bitSet [mostCalls / 64]uint64
+
+func (b *bitSet) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
+
+func (b *bitSet) add(i int) { b[i/64] |= 1 << (i % 64) }
+
 // A state is what one key would hold on a single machine.
 type state struct {
 	value string
@@ -56,9 +63,9 @@ type state struct {
 	// that replaces it blindly. Leaving these orders out keeps the search from trying every subset of the unknown writes.
 	unseen bool
 	// The ETags that writes have got so far, by their number: none is given twice.
-	given [mostCalls]bool
+	given bitSet
 	// The calls that the order has so far, by their index.
-	placed [mostCalls]bool
+	placed bitSet
 	over   bool
 }
 
@@ -96,11 +103,11 @@ func register(calls []*call) porcupine.Model {
 		Step: func(before, input, _ any) []any {
 			c := input.(*call)
 			from := before.(state)
-			if earlier, waits := follows[c]; waits && !from.over && !from.placed[earlier] {
+			if earlier, waits := follows[c]; waits && !from.over && !from.placed.has(earlier) {
 				return nil
 			}
 			if c != endOfHistory {
-				from.placed[index[c]] = true
+				from.placed.add(index[c])
 			}
 			var after []any
 			// Whether such a call met a value or came just after its end may show only later.
@@ -214,7 +221,8 @@ func (s *state) write(c *call, known tags) bool {
 
 func (s *state) give(etag string, known tags) bool {
 	number := known[etag].number
-	fresh := !s.given[number]
-	s.etag, s.given[number] = etag, true
+	fresh := !s.given.has(number)
+	s.etag = etag
+	s.given.add(number)
 	return fresh
 }

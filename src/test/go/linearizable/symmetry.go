@@ -59,7 +59,9 @@ func isShown(c *call, calls []*call) bool {
 	reaches := func(sum int64) bool { return least < most && least <= sum && sum <= most }
 	for _, other := range calls {
 		namesETag := c.ETag != "" && (other.ETag == c.ETag || other.IfMatch == c.ETag)
-		namesValue := c.Value != "" && (other.Value == c.Value || reaches(number(other.Value)) || reaches(other.Max))
+		// A call of unknown outcome has seen nothing. Its value is its own, or that of another attempt of the same write.
+		sawValue := other.Outcome != unknown && (other.Value == c.Value || reaches(number(other.Value)))
+		namesValue := c.Value != "" && (sawValue || reaches(other.Max))
 		if other != c && (namesETag || namesValue) {
 			return true
 		}
@@ -70,18 +72,21 @@ func isShown(c *call, calls []*call) bool {
 // likelyParts are the history without more and more of its writes of unknown outcome, the smallest part first. Such a write may
 // never have happened, so an order of a part proves the whole. Most histories need few of them, and each one doubles a search.
 func likelyParts(calls []*call) [][]*call {
-	var shown, alike []*call
+	var shown, withAdds, alike []*call
 	for _, c := range calls {
 		k, hasKind := kindOf(c, calls)
 		isNeeded := c.Outcome != unknown || isShown(c, calls) || (hasKind && k.deletes)
 		if isNeeded {
 			shown = append(shown, c)
 		}
+		if isNeeded || c.Add != 0 {
+			withAdds = append(withAdds, c)
+		}
 		if isNeeded || hasKind {
 			alike = append(alike, c)
 		}
 	}
-	return [][]*call{shown, alike}
+	return [][]*call{shown, withAdds, alike}
 }
 
 // number is what an add makes of a value. A key without a value counts from 0.

@@ -292,7 +292,7 @@ public record KvClientOptions(
 
     /**
      * Gives each write an id, and sends it again when its outcome is unknown. A conditional write, add or take still applies at most once.
-     * A plain write can apply twice during its call. This has no effect below cluster level 6, with siblings, or with one connection,
+     * Each attempt of a plain write can apply. This has no effect below cluster level 6, with siblings, or with one connection,
      * where a retry could overtake later calls.
      */
     public KvClientOptions retryWrites(boolean on) {

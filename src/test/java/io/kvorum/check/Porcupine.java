@@ -34,18 +34,29 @@ public final class Porcupine {
 
     /** @throws Violation for the first history that is not linearizable, or stays undecided */
     static void judge(List<Register> registers) {
-        List<List<JsonObject>> histories =
-                registers.stream().map(Register::toJson).toList();
-        List<String> verdicts = verdicts(histories);
-        assertThat(verdicts).as("one verdict for each history").hasSameSizeAs(histories);
+        // Every attempt widens the search, and few histories need more than one earlier attempt of a write.
+        List<String> verdicts = verdicts(registers, 1);
         for (int i = 0; i < verdicts.size(); i++) {
-            if (!verdicts.get(i).equals("Ok")) {
+            Register register = registers.get(i);
+            String verdict = verdicts.get(i).startsWith("Illegal")
+                    ? verdicts(List.of(register), Register.MOST_EARLIER_ATTEMPTS)
+                            .get(0)
+                    : verdicts.get(i);
+            if (!verdict.equals("Ok")) {
                 throw new Violation(
                         Promise.LINEARIZABLE,
-                        "Porcupine says of " + registers.get(i).key() + ": " + verdicts.get(i)
-                                + numbered(histories.get(i)));
+                        "Porcupine says of " + register.key() + ": " + verdict
+                                + numbered(register.toJson(Register.MOST_EARLIER_ATTEMPTS)));
             }
         }
+    }
+
+    private static List<String> verdicts(List<Register> registers, int mostEarlierAttempts) {
+        List<String> verdicts = verdicts(registers.stream()
+                .map(register -> register.toJson(mostEarlierAttempts))
+                .toList());
+        assertThat(verdicts).as("one verdict for each history").hasSameSizeAs(registers);
+        return verdicts;
     }
 
     private static String numbered(List<JsonObject> calls) {

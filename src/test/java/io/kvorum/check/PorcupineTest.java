@@ -246,4 +246,62 @@ class PorcupineTest {
         call(Asked.add(1), written("B").showing("1001"));
         assertWrong(Asked.add(1), written("C").showing("2001"));
     }
+
+    private Register.Call beginRepeated(Asked asked) {
+        Register.Call call = register.begin(asked);
+        call.mayBeRepeated();
+        return call;
+    }
+
+    /** A put of "a" that lasts so long, while reads see it under these ETags. */
+    private void putSeenAs(long millis, String... etags) {
+        Register.Call put = beginRepeated(Asked.put("a"));
+        for (String etag : etags) {
+            call(Asked.READ, Told.read("a", etag));
+        }
+        pass(millis);
+        put.answered(written("A"));
+    }
+
+    @Test
+    void plain_write_applies_more_often_than_it_had_time_for_attempts() {
+        putSeenAs(100, "FIRST", "SECOND");
+        assertWrong(Asked.READ, Told.read("a", "FOURTH"));
+    }
+
+    @Test
+    void plain_write_applies_again_although_its_key_is_reserved() {
+        call(Asked.create("b"), written("B"));
+        putSeenAs(100);
+        assertWrong(Asked.READ, Told.read("a", "FIRST"));
+    }
+
+    @Test
+    void purged_key_lets_plain_writes_apply_again_until_it_is_reserved_anew() {
+        call(Asked.create("b"), written("B"));
+        call(Asked.DELETE, written(null));
+        register.purged();
+        putSeenAs(50, "FIRST");
+        call(Asked.replace("A", "c"), written("C"));
+        Register.Call put = beginRepeated(Asked.put("d"));
+        pass(100);
+        put.answered(written("D"));
+        assertWrong(Asked.READ, Told.read("d", "EARLIER"));
+    }
+
+    @Test
+    void late_add_follows_many_repeated_writes_that_nobody_saw() {
+        call(Asked.add(5), Told.UNKNOWN);
+        for (int i = 1; i < 25; i++) {
+            Register.Call put = beginRepeated(Asked.put(i + "000"));
+            pass(100);
+            put.answered(Told.UNKNOWN);
+        }
+        for (int i = 1; i < 25; i++) {
+            call(Asked.keepingExpiry(i + "0000000"), written("K" + i));
+        }
+        call(Asked.READ, Told.read("240000005", "A"));
+
+        assertThatCode(() -> Porcupine.judge(List.of(register))).doesNotThrowAnyException();
+    }
 }

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /** The history of one key that has to be linearizable. A call is noted before it is sent, its answer after it came. Thread-safe. */
 public final class Register {
     static final int MOST_CALLS = 100;
+    /** A client makes five attempts. */
+    static final int MOST_EARLIER_ATTEMPTS = 4;
     /** Less than a window, because a clock can jump ahead. */
     private static final long SOONEST_REPEAT_NANOS = 50_000_000;
 
@@ -20,6 +22,7 @@ public final class Register {
     private final List<Told> heard = new ArrayList<>();
 
     private int underWay;
+    private long purgedNanos = Long.MIN_VALUE;
 
     /**
      * @param nanos the one clock of all clients
@@ -36,7 +39,8 @@ public final class Register {
         private final Asked asked;
         private final long began = nanos.getAsLong();
         private long ended;
-        private boolean mayApplyTwice;
+        private boolean repeatable;
+        private boolean mayApplyAgain;
         private Told told = Told.UNKNOWN;
 
         private Call(Asked asked) {
@@ -51,20 +55,23 @@ public final class Register {
             return asked;
         }
 
-        /** To be called before the call is sent. A repeated plain write can apply twice, unless the key is reserved. */
+        /** To be called before the call is sent. Each attempt of a plain write can apply, unless the key is reserved. */
         public void mayBeRepeated() {
             synchronized (Register.this) {
-                mayApplyTwice = asked.isPlainWrite() && !isReserved();
+                repeatable = asked.isPlainWrite();
+                mayApplyAgain = repeatable && !isReservedSince(purgedNanos);
             }
         }
 
-        /** The call, and its earlier attempt if it lasted long enough to have had one. */
-        private Stream<JsonObject> attempts() {
-            return mayApplyTwice && ended - began >= SOONEST_REPEAT_NANOS
-                    ? Stream.of(
-                            toJson(),
-                            toJson().put("outcome", Told.Outcome.UNKNOWN.name()).putNull("etag"))
-                    : Stream.of(toJson());
+        /** The call, and the earlier attempts that it lasted long enough to have had. */
+        private Stream<JsonObject> attempts(int mostEarlier) {
+            long earlier = mayApplyAgain && ended > began ? (ended - began) / SOONEST_REPEAT_NANOS : 0;
+            return Stream.concat(
+                    Stream.of(toJson()), Stream.generate(this::earlierAttempt).limit(Math.min(earlier, mostEarlier)));
+        }
+
+        private JsonObject earlierAttempt() {
+            return toJson().put("outcome", Told.Outcome.UNKNOWN.name()).putNull("etag");
         }
 
         private boolean isTake() {
@@ -128,9 +135,20 @@ public final class Register {
         return call;
     }
 
-    /** Whether a conditional write has succeeded, so that a majority of the replicas has a promise. */
+    /** Whether a conditional write has succeeded, so that a majority of the replicas has a promise until the key is purged. */
     public synchronized boolean isReserved() {
-        return calls.stream().anyMatch(call -> call.asked.isConditional() && call.told.isWritten());
+        return isReservedSince(Long.MIN_VALUE);
+    }
+
+    private boolean isReservedSince(long sinceNanos) {
+        return calls.stream()
+                .anyMatch(call -> call.began > sinceNanos && call.asked.isConditional() && call.told.isWritten());
+    }
+
+    /** A replica drops the key with its promise, so plain writes need no rounds until the next conditional write. */
+    public synchronized void purged() {
+        purgedNanos = nanos.getAsLong();
+        calls.stream().filter(call -> call.repeatable && call.ended == 0).forEach(call -> call.mayApplyAgain = true);
     }
 
     synchronized int size() {
@@ -151,18 +169,18 @@ public final class Register {
     }
 
     /** The calls as the checker reads them. A read that is still under way tells nothing. */
-    synchronized List<JsonObject> toJson() {
+    synchronized List<JsonObject> toJson(int mostEarlierAttempts) {
         return calls.stream()
                 .filter(call -> !call.asked.isRead() || call.told.isDefinite())
-                .flatMap(Call::attempts)
+                .flatMap(call -> call.attempts(mostEarlierAttempts))
                 .toList();
     }
 
-    /** Porcupine lets a repeated plain write apply twice, so this checks that it does not do so after a take or a conditional write. */
+    /** Porcupine lets a repeated plain write apply again, so this checks that it does not do so after a take or a conditional write. */
     synchronized void requireNothingBroughtBack() {
         for (Call put : calls) {
             String value = put.asked.value();
-            if (!put.mayApplyTwice || value == null) {
+            if (!put.mayApplyAgain || value == null) {
                 continue;
             }
             List<Call> showing = calls.stream()

@@ -102,6 +102,11 @@ public final class Registers {
         return random.nextBoolean() ? Asked.add(amount) : Asked.add(amount, near + random.nextInt(20));
     }
 
+    /** See {@link Register#purged}. Other keys are ignored. */
+    public void purged(String key) {
+        all().stream().filter(register -> register.key().equals(key)).forEach(Register::purged);
+    }
+
     public synchronized List<Register> all() {
         return List.copyOf(all);
     }

@@ -77,6 +77,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private boolean lostTogether;
 
     private final Map<String, Long> calls = new HashMap<>();
+    private final List<Consumer<String>> reservedPurgeListeners = new ArrayList<>();
     private long lastLossNanos = -1;
     private final Set<String> pagesAskedFor = new HashSet<>();
     private boolean isCalm;
@@ -435,10 +436,7 @@ public final class SimCluster implements SimWire.WireSpy {
             coverage.count("combined step");
         }
         if (call.path().equals("/internal/purge-reserved")) {
-            coverage.count(
-                    call.body().toString().contains("\"remove\":true")
-                            ? "reserved keys purged"
-                            : "purge of reserved keys asked");
+            noteReservedPurge(call.body().toString());
         } else if (call.path().startsWith("/internal/purge")) {
             for (String line : call.body().toString().lines().toList()) {
                 JsonObject tombstone = new JsonObject(line);
@@ -505,6 +503,23 @@ public final class SimCluster implements SimWire.WireSpy {
                 from = i + 1;
             }
         }
+    }
+
+    /** The listener hears each reserved key that a replica is told to remove. */
+    public void onReservedPurge(Consumer<String> listener) {
+        reservedPurgeListeners.add(listener);
+    }
+
+    private void noteReservedPurge(String body) {
+        if (!body.contains("\"remove\":true")) {
+            coverage.count("purge of reserved keys asked");
+            return;
+        }
+        coverage.count("reserved keys purged");
+        body.lines()
+                .skip(1)
+                .map(line -> new JsonObject(line).getString("key"))
+                .forEach(key -> reservedPurgeListeners.forEach(listener -> listener.accept(key)));
     }
 
     /** A node with old files leaves a tombstone under the dot of each value that it sets aside. */

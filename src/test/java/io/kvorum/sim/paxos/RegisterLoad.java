@@ -56,6 +56,7 @@ public final class RegisterLoad {
         long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : LEAST_SLACK_MILLIS;
         this.registers =
                 new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
+        cluster.onReservedPurge(registers::purged);
         if (cluster.settings().keepSeconds() > 0) {
             registers.drawShortLivedKeys();
         }

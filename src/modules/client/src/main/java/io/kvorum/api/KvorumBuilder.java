@@ -114,7 +114,7 @@ public final class KvorumBuilder {
 
     /**
      * Sets whether a write is retried when its outcome is unknown; true by default. A conditional write, add or take
-     * still applies at most once. A plain write can apply twice during its call. This has no effect below cluster level
+     * still applies at most once. Each attempt of a plain write can apply. This has no effect below cluster level
      * 6, with siblings, or with one connection.
      */
     public KvorumBuilder retryWrites(boolean on) {
