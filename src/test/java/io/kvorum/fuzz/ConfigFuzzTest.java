@@ -308,6 +308,7 @@ class ConfigFuzzTest {
                 "localhost:9",
                 "a=h:1,b=[::1]:2",
                 "a = h:1",
+                "a/=40%, b=2KiB,c=7",
                 "/var/lib",
                 "");
 
@@ -396,12 +397,29 @@ class ConfigFuzzTest {
                     same = parts[0].equals(peers.getJsonObject(i).getString("id"))
                             && isSameAddress(parts[1], peers.getJsonObject(i).getString("address"));
                 }
+            } else if (found instanceof JsonObject quotas) {
+                same = quotas.getMap().equals(quotas(said));
             } else if (ConfigParsers.isAddress(field)) {
                 same = isSameAddress(said, (String) found);
             } else {
                 same = said.equals(found);
             }
             Verify.that(same, field + " was said to be " + said + ", in force is " + found);
+        }
+
+        /** By prefix, a percentage as text or a number of bytes. */
+        private static Map<String, Object> quotas(String said) {
+            Map<String, Object> quotas = new TreeMap<>();
+            for (String pair : said.isEmpty() ? new String[0] : said.split(",", -1)) {
+                String limit = pair.substring(pair.lastIndexOf('=') + 1);
+                String unit = limit.replaceFirst("[0-9]+", "");
+                long amount = Long.parseLong(limit.substring(0, limit.length() - unit.length()));
+                int power = List.of("", "KiB", "MiB", "GiB", "TiB").indexOf(unit);
+                quotas.put(
+                        pair.substring(0, pair.lastIndexOf('=')).stripLeading(),
+                        unit.equals("%") ? amount + "%" : (Object) (amount << (10 * power)));
+            }
+            return quotas;
         }
 
         @Override
