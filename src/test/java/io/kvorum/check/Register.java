@@ -148,7 +148,9 @@ public final class Register {
     /** A replica drops the key with its promise, so plain writes need no rounds until the next conditional write. */
     public synchronized void purged() {
         purgedNanos = nanos.getAsLong();
-        calls.stream().filter(call -> call.repeatable && call.ended == 0).forEach(call -> call.mayApplyAgain = true);
+        for (Call call : calls) {
+            call.mayApplyAgain |= call.repeatable && call.ended == 0;
+        }
     }
 
     synchronized int size() {
