@@ -43,6 +43,7 @@ class ArchitectureTest {
     /** From the ground up: a room may import the ones before it, and no other. */
     private static final List<String> ROOMS = List.of(
             "failure",
+            "text",
             "json",
             "port",
             "version",

@@ -1,6 +1,7 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.core.json.PackageVersion;
+import io.kvorum.text.ListFormat;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.vertx.core.Completable;
@@ -32,11 +33,9 @@ public final class Libraries {
 
     private static void require(String action, String artifact) {
         if (!LACKING.isEmpty()) {
-            int last = LACKING.size() - 1;
-            String others = last == 0 ? "" : String.join(", ", LACKING.subList(0, last)) + " and ";
             throw new IllegalStateException("Cannot " + action
                     + ": the classpath has incompatible library versions. io.kvorum:kvorum requires "
-                    + others + LACKING.get(last) + ". To avoid the conflict, depend on io.kvorum:" + artifact
+                    + ListFormat.format(LACKING) + ". To avoid the conflict, depend on io.kvorum:" + artifact
                     + " instead.");
         }
     }

@@ -1,12 +1,12 @@
 package io.kvorum.replication;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.RepairPlan;
 import io.kvorum.quorum.Verdict;
 import io.kvorum.quorum.WriteTally;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -93,9 +93,9 @@ final class BlockingRepair {
         } else if (verdict == Verdict.IMPOSSIBLE) {
             held.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Could not write the latest value to " + NodeNames.listed(holders.failedNodes())
+                    "Could not write the latest value to " + ListFormat.format(holders.failedNodes())
                             + (holders.ackedBy().isEmpty() ? "" : "; it is stored only on ")
-                            + NodeNames.listed(holders.ackedBy())));
+                            + ListFormat.format(holders.ackedBy())));
         }
     }
 }

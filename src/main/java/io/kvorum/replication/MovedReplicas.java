@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -11,6 +10,7 @@ import io.kvorum.quorum.WriteTally;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -106,7 +106,7 @@ final class MovedReplicas {
                 FailureCode.OUTCOME_UNKNOWN,
                 "The key's replicas changed while the write was in progress, so the write may or may not take effect."
                         + " It needed acknowledgements from " + quorum + ", but got "
-                        + (tally.ackedBy().isEmpty() ? "none" : "them only from " + NodeNames.listed(tally.ackedBy())),
+                        + (tally.ackedBy().isEmpty() ? "none" : "them only from " + ListFormat.format(tally.ackedBy())),
                 Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));
     }
 }

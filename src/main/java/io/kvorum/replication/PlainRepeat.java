@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -11,6 +10,7 @@ import io.kvorum.quorum.WriteTally;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
@@ -116,7 +116,7 @@ final class PlainRepeat {
                 FailureCode.WRITE_QUORUM_UNAVAILABLE,
                 "A retried write requires a majority of the key's replicas (" + String.join(", ", tally.replicas())
                         + "), but "
-                        + (tally.ackedBy().isEmpty() ? "none" : "only " + NodeNames.listed(tally.ackedBy()))
+                        + (tally.ackedBy().isEmpty() ? "none" : "only " + ListFormat.format(tally.ackedBy()))
                         + " responded");
     }
 

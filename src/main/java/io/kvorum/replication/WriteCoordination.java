@@ -1,6 +1,5 @@
 package io.kvorum.replication;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
@@ -13,6 +12,7 @@ import io.kvorum.request.Evidence;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
@@ -225,6 +225,6 @@ final class WriteCoordination {
     }
 
     private static String naming(String lead, List<String> nodes) {
-        return nodes.isEmpty() ? "" : lead + NodeNames.listed(nodes);
+        return nodes.isEmpty() ? "" : lead + ListFormat.format(nodes);
     }
 }

@@ -7,6 +7,7 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
 import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.RawClient;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -97,7 +98,7 @@ public final class ClusterCommand {
                 String state = joining.size() == 1
                         ? " is still joining and is not a member yet"
                         : " are still joining and are not members yet";
-                console().tell(LayoutText.listed(joining) + state + ". Run \"kvorum cluster status\" for details");
+                console().tell(ListFormat.format(joining) + state + ". Run \"kvorum cluster status\" for details");
             }
         }
     }

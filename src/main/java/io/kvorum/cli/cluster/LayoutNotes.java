@@ -1,5 +1,6 @@
 package io.kvorum.cli.cluster;
 
+import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,6 +70,6 @@ final class LayoutNotes {
             return "writes, including conditional writes";
         }
         boolean isAll = REQUESTS.stream().allMatch(kind -> requests.containsAll(kind.getValue()));
-        return isAll ? "all operations" : LayoutText.listed(requests);
+        return isAll ? "all operations" : ListFormat.format(requests);
     }
 }

@@ -28,12 +28,6 @@ final class LayoutText {
                 + (members == 1 ? " member" : " members");
     }
 
-    /** For example {@code a, b and c}. There is at least one item. */
-    static String listed(List<String> items) {
-        int last = items.size() - 1;
-        return (last == 0 ? "" : String.join(", ", items.subList(0, last)) + " and ") + items.get(last);
-    }
-
     static String quorum(JsonObject layout) {
         return "n=" + layout.getInteger("n") + " w=" + layout.getInteger("w") + " r=" + layout.getInteger("r");
     }

@@ -6,6 +6,7 @@ import io.kvorum.cli.command.Session;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ final class MoveWait {
         waiting.untilSettled(
                 members(view, "present"),
                 "the layout is " + LayoutText.layout(view.getJsonObject("present"))
-                        + (leaving.isEmpty() ? "" : ". You can now stop " + LayoutText.listed(leaving)));
+                        + (leaving.isEmpty() ? "" : ". You can now stop " + ListFormat.format(leaving)));
     }
 
     private MemberCalls members(JsonObject answer, String layout) {

@@ -1,6 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cluster.VotingStatus;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class Settling {
         }
 
         String describe(List<String> ids) {
-            return LayoutText.listed(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words;
+            return ListFormat.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words;
         }
     }
 
@@ -112,7 +113,7 @@ final class Settling {
         }
         List<String> lines = new ArrayList<>();
         hindrances.forEach((reason, ids) ->
-                lines.add("conditional writes are unavailable on " + LayoutText.listed(ids) + ". " + reason));
+                lines.add("conditional writes are unavailable on " + ListFormat.format(ids) + ". " + reason));
         lines.add("do not stop any node yet, because removed nodes may still be needed for recovery");
         return lines;
     }

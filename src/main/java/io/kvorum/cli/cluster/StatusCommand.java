@@ -10,6 +10,7 @@ import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ public final class StatusCommand extends ClientCommand {
                     .toList();
             if (!ids.isEmpty()) {
                 lines.append("%n%n%s cannot reach %s. If this persists, check the network between them."
-                        .formatted(node.getString("id"), LayoutText.listed(ids)));
+                        .formatted(node.getString("id"), ListFormat.format(ids)));
             }
         }
         return lines.toString();
@@ -150,7 +151,7 @@ public final class StatusCommand extends ClientCommand {
         }
         StringBuilder lines = new StringBuilder();
         byReason.forEach((reason, ids) -> lines.append(
-                "%n%nConditional writes are unavailable on %s. %s".formatted(LayoutText.listed(ids), reason)));
+                "%n%nConditional writes are unavailable on %s. %s".formatted(ListFormat.format(ids), reason)));
         return lines.toString();
     }
 

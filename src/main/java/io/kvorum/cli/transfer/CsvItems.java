@@ -11,6 +11,7 @@ import io.kvorum.cli.transfer.CsvOptions.Column;
 import io.kvorum.cli.transfer.CsvOptions.Spaces;
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.json.Utf8;
+import io.kvorum.text.ListFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -237,9 +238,7 @@ final class CsvItems implements Items {
         if (unread.isEmpty()) {
             return List.of();
         }
-        int last = unread.size() - 1;
-        String others = last == 0 ? "column " : "columns " + String.join(", ", unread.subList(0, last)) + " and ";
-        return List.of("ignored the " + others + unread.get(last)
+        return List.of("ignored the " + (unread.size() == 1 ? "column " : "columns ") + ListFormat.format(unread)
                 + ". Use --expires-column, --ttl-column or --type-column to import a column, or --ignore-column to"
                 + " silence this warning");
     }

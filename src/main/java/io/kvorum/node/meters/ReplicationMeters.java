@@ -1,7 +1,7 @@
 package io.kvorum.node.meters;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.replication.ReplicationListener;
+import io.kvorum.text.ListFormat;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -138,7 +138,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void comparing(Set<String> nodes) {
-        LOG.info("Starting anti-entropy to repair any missed writes on {}", NodeNames.listed(nodes));
+        LOG.info("Starting anti-entropy to repair any missed writes on {}", ListFormat.format(nodes));
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class ReplicationMeters implements ReplicationListener {
         } else {
             LOG.info(
                     "Finished anti-entropy with {} ({} records compared individually, {} repaired)",
-                    NodeNames.listed(nodes),
+                    ListFormat.format(nodes),
                     records,
                     repaired);
         }
@@ -183,7 +183,7 @@ public final class ReplicationMeters implements ReplicationListener {
                     "Removed {} tombstones older than tombstones.keepSeconds. Waiting for {} to respond"
                             + " before removing the rest",
                     count,
-                    NodeNames.listed(silent));
+                    ListFormat.format(silent));
         }
     }
 
@@ -197,7 +197,7 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.warn(
                     "Waiting for {} to report which keys were deleted while this node was offline."
                             + " Make sure that every member is running and has free space",
-                    NodeNames.listed(awaited));
+                    ListFormat.format(awaited));
         }
     }
 }

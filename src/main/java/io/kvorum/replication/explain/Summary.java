@@ -3,6 +3,7 @@ package io.kvorum.replication.explain;
 import io.kvorum.replication.explain.Explanation.Replica;
 import io.kvorum.replication.explain.Explanation.State;
 import io.kvorum.replication.explain.Findings.Reason;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.Sibling;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,9 +34,7 @@ final class Summary {
     }
 
     private static String names(List<Replica> group) {
-        List<String> ids = group.stream().map(Replica::id).toList();
-        int last = ids.size() - 1;
-        return (last == 0 ? "" : String.join(", ", ids.subList(0, last)) + " and ") + ids.get(last);
+        return ListFormat.format(group.stream().map(Replica::id).toList());
     }
 
     private static String agreement(Explanation told) {

@@ -2,13 +2,13 @@ package io.kvorum.replication.moves;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Move;
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.members.Membership;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class FitCheck {
                             ? Future.succeededFuture(MovePlan.of(from, from.after(move), statuses))
                             : Future.failedFuture(new KvorumException(
                                     FailureCode.UNAVAILABLE,
-                                    "All nodes must be up for a layout change, but " + NodeNames.listed(silent)
+                                    "All nodes must be up for a layout change, but " + ListFormat.format(silent)
                                             + " did not respond. Start any node that is down, or remove it with"
                                             + " \"kvorum cluster leave\"",
                                     Map.of("nodes", silent)));

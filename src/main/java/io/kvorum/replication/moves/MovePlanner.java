@@ -5,7 +5,6 @@ import io.kvorum.cluster.LayoutChange;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Move;
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
@@ -13,6 +12,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.paxos.voters.LayoutProposer.Reports;
 import io.kvorum.ring.RingMembers;
+import io.kvorum.text.ListFormat;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ record MovePlanner(
                 .filter(id -> copyOf(id) != Readiness.Copy.DONE)
                 .toList();
         if (!copying.isEmpty()) {
-            return new Wait("Waiting for " + NodeNames.listed(copying) + " to finish copying keys", copying);
+            return new Wait("Waiting for " + ListFormat.format(copying) + " to finish copying keys", copying);
         }
         LayoutChange wanted = layout.wanted();
         return new Elect(layout.switched(
@@ -165,7 +165,7 @@ record MovePlanner(
 
     private static Wait awaiting(List<String> absent) {
         return new Wait(
-                "The layout change is waiting for " + NodeNames.listed(absent)
+                "The layout change is waiting for " + ListFormat.format(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
                         + " \"kvorum cluster leave\". To add a node immediately and copy its keys afterwards,"
                         + " use \"kvorum cluster join\"",
@@ -240,7 +240,7 @@ record MovePlanner(
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     "Zone-aware placement needs a zone for every node, but node.zone is not set on "
-                            + NodeNames.listed(nameless)
+                            + ListFormat.format(nameless)
                             + ". Restart " + (nameless.size() == 1 ? "it" : "them") + " with --set node.zone=NAME",
                     Map.of("nodes", nameless));
         }

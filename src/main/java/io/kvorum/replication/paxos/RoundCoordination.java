@@ -1,7 +1,6 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.cluster.Backoff;
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -23,6 +22,7 @@ import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
+import io.kvorum.text.ListFormat;
 import io.kvorum.version.Base;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.HybridTimestamp;
@@ -194,7 +194,7 @@ final class RoundCoordination {
                     quorum.nodes().stream().filter(ports.replicas()::admits).toList();
             obstacle = "The request needs "
                     + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the key's replicas")
-                    + ", but " + (up.isEmpty() ? "none" : "only " + NodeNames.listed(up)) + " can be reached";
+                    + ", but " + (up.isEmpty() ? "none" : "only " + ListFormat.format(up)) + " can be reached";
             giveUp(unavailable());
         } else {
             step.run();

@@ -1,6 +1,5 @@
 package io.kvorum.replication.watch;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -8,6 +7,7 @@ import io.kvorum.replication.Layout;
 import io.kvorum.replication.watch.JournalFeed.Renewal;
 import io.kvorum.replication.watch.JournalMessages.Position;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Collection;
@@ -224,7 +224,7 @@ final class Mark {
             result.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
                     "Too few replicas are available for the watch: needed " + required + " for each key, but "
-                            + (answered.isEmpty() ? "none" : "only " + NodeNames.listed(answered.keySet()))
+                            + (answered.isEmpty() ? "none" : "only " + ListFormat.format(answered.keySet()))
                             + " responded successfully"
                             + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                     Map.of("required", required)));

@@ -2,6 +2,7 @@ package io.kvorum.replication.paxos.voters;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.text.ListFormat;
 import java.util.List;
 
 /** Checks an operator's confirmation of the members, as far as a node can. */
@@ -29,7 +30,7 @@ final class Confirmation {
         if (!absent.isEmpty()) {
             throw new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
-                    "Cannot confirm cluster membership while " + StallReason.names(absent)
+                    "Cannot confirm cluster membership while " + ListFormat.format(absent)
                             + (absent.size() == 1 ? " is" : " are") + " unavailable. "
                             + StallReason.startOrRemove(absent));
         }
@@ -45,7 +46,7 @@ final class Confirmation {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     "Cannot confirm cluster membership: former " + (outside.size() == 1 ? "member " : "members ")
-                            + StallReason.names(outside)
+                            + ListFormat.format(outside)
                             + (outside.size() == 1
                                     ? " is still running. Shut it down for good, or add it"
                                     : " are still running. Shut them down for good, or add them")

@@ -1,8 +1,8 @@
 package io.kvorum.replication.paxos.voters;
 
-import io.kvorum.cluster.NodeNames;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
+import io.kvorum.text.ListFormat;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,7 +40,7 @@ record StallReason(String text, boolean mayPass) {
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "A conflicting list of voting nodes was reported by " + names(tally.rivals())
+                    "A conflicting list of voting nodes was reported by " + ListFormat.format(tally.rivals())
                             + ". If this persists, " + CONFIRM,
                     true);
         }
@@ -59,7 +59,9 @@ record StallReason(String text, boolean mayPass) {
     }
 
     private static StallReason awaiting(String doing, List<String> absent) {
-        String waiting = absent.isEmpty() ? "" : " and is waiting for " + names(absent) + ". " + startOrRemove(absent);
+        String waiting = absent.isEmpty()
+                ? ""
+                : " and is waiting for " + ListFormat.format(absent) + ". " + startOrRemove(absent);
         return new StallReason("The cluster is " + doing + waiting, true);
     }
 
@@ -118,16 +120,12 @@ record StallReason(String text, boolean mayPass) {
             }
         }
         if (!silent.isEmpty()) {
-            clauses.add(0, names(silent) + (silent.size() == 1 ? " is" : " are") + " not responding");
+            clauses.add(0, ListFormat.format(silent) + (silent.size() == 1 ? " is" : " are") + " not responding");
         }
-        return names(clauses);
+        return ListFormat.format(clauses);
     }
 
     private static String fate(StatusTally tally, Voter voter) {
         return tally.reportOf(voter) == null ? "has lost its data" : "has a different list of voting nodes";
-    }
-
-    static String names(List<String> ids) {
-        return NodeNames.listed(ids);
     }
 }
