@@ -285,6 +285,7 @@ abstract class KvClientContract {
                 UnknownOutcomeException.class);
         assertThat(put.code()).contains(FailureCode.OUTCOME_UNKNOWN);
         assertThat(put.status()).isZero();
+        assertThat(put).hasMessageContaining("The write was sent and may or may not have been applied");
         failure(
                 client().delete(FakeStore.SILENCE, DeleteOptions.DEFAULT.timeout(SHORT)),
                 UnknownOutcomeException.class);

@@ -136,7 +136,7 @@ class PeersTest {
     @Test
     void a_page_of_somebody_else_at_the_address_is_not_that_of_the_source() {
         answering = "node3";
-        assertThat(transfer().cause()).hasMessageContaining("a different node (node3) answered");
+        assertThat(transfer().cause()).hasMessageContaining("is unavailable: a different node (node3) answered");
     }
 
     /** They changed places, and only the one that answered knows it. */
