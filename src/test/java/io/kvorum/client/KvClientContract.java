@@ -280,6 +280,8 @@ abstract class KvClientContract {
 
     @Test
     void silence_leaves_a_write_unknown_and_a_read_unavailable() {
+        // In a cold JVM the first connection takes longer than the timeout, and the write would not be sent.
+        await(client().get("a", GetOptions.DEFAULT.timeout(Duration.ofSeconds(30))));
         UnknownOutcomeException put = failure(
                 client().put(FakeStore.SILENCE, Value.text("v"), PutOptions.DEFAULT.timeout(SHORT)),
                 UnknownOutcomeException.class);
