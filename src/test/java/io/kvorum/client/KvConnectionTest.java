@@ -4,6 +4,8 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import io.kvorum.testing.OneNode;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -63,7 +65,8 @@ class KvConnectionTest {
         CompletionStage<GetResult> read = kv.async().stage(key.future()).thenApply(kv::get);
         kv.vertx().runOnContext(now -> key.complete("none"));
         assertThat(join(read).found()).isFalse();
-        assertThatThrownBy(() -> kv.update("k", old -> kv.get("k").value()))
+        Executor eventLoop = task -> kv.vertx().runOnContext(now -> task.run());
+        assertThatThrownBy(() -> join(CompletableFuture.supplyAsync(() -> kv.get("k"), eventLoop)))
                 .hasMessageContaining("not allowed on an event loop");
     }
 
