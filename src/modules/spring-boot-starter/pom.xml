@@ -239,6 +239,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- ShedLock's slow tests then begin first, beside the others. -->
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,5 +1,10 @@
 package io.kvorum.testing;
 
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
+import java.security.KeyStore;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
@@ -94,11 +99,22 @@ public final class TestAuthority {
         return made(() -> {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    own == null ? null : own.bundle().toKeyManagerFactory().getKeyManagers(),
+                    own == null ? null : keyManagers(own.bundle()),
                     root.toTrustManagerFactory().getTrustManagers(),
                     null);
             return context;
         });
+    }
+
+    /** The bundle's own key store is PKCS #12, which hashes its password thousands of times for each access. */
+    private static KeyManager[] keyManagers(X509Bundle bundle) throws GeneralSecurityException, IOException {
+        char[] password = {};
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("own", bundle.getKeyPair().getPrivate(), password, bundle.getCertificatePath());
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, password);
+        return factory.getKeyManagers();
     }
 
     private Path write(String name, String text) {
