@@ -96,6 +96,7 @@ class CliJarIT {
     /** Such a locale takes every byte for some character, so that nothing looks damaged. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "The locale is made for the C library of Linux")
+    @Tag("long")
     void a_latin_1_locale_damages_neither_values_nor_names_of_files() throws Exception {
         Path script = directory.resolve("prepare");
         Files.writeString(script, "printf 'from a file' > 'wörld'; localedef -i en_US -f ISO-8859-1 ./latin1");
@@ -210,6 +211,7 @@ class CliJarIT {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has the bytes of the arguments")
+    @Tag("long")
     void files_with_accents_are_written_and_read_without_a_locale() throws Exception {
         node.store("a", "v");
         Ended ended = shell(Map.of("LC_ALL", "C", "WORK", directory.toString()), """

@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.Java;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(OS.WINDOWS)
 class DescriptorsTest {
     @Test
+    @Tag("long")
     void a_node_that_may_open_few_sockets_says_at_start_how_many_connections_it_takes(@TempDir Path directory)
             throws Exception {
         Process node = new ProcessBuilder(

@@ -3,10 +3,12 @@ package io.kvorum.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.Http;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class AntiEntropyNodesTest extends NodesTest {
     private static final int KEYS = 200;
 

@@ -3,6 +3,7 @@ package io.kvorum.node;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.testing.Http;
 import io.vertx.core.Vertx;
@@ -31,6 +32,7 @@ class ClusterStatusNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
     void every_member_tells_how_all_are_and_since_when_one_is_silent() {
         nodes.with("quorum.n=3", "quorum.w=3").start(3);
         assertThat(Http.put(kv("node1", "hello"), "world").status()).isEqualTo(200);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with other settings than the defaults. */
+@Tag("long")
 class ConfiguredNodesTest extends NodesTest {
     @Test
     void a_read_repairs_the_replica_that_missed_a_write() {

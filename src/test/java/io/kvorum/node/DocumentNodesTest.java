@@ -3,6 +3,7 @@ package io.kvorum.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** JSON documents on whole nodes. */
+@Tag("long")
 class DocumentNodesTest extends NodesTest {
     private static final List<String> ALL = List.of("node1", "node2", "node3", "node4");
 

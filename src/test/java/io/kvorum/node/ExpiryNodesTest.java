@@ -3,6 +3,7 @@ package io.kvorum.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Values that end, in whole nodes. */
+@Tag("long")
 class ExpiryNodesTest extends NodesTest {
     /** Starts nodes and waits until all of them know of values that end. */
     private void start(int count) {

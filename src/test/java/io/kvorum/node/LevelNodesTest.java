@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
@@ -21,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Whole nodes rise to the next level together. */
+@Tag("long")
 class LevelNodesTest extends NodesTest {
     private static final int HIGHEST = Build.running("any").highest().number();
     private static final List<String> ALL = List.of("node1", "node2", "node3");

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ListNodesTest extends NodesTest {
     private static final String LINES = "application/x-ndjson";
 
@@ -86,7 +87,6 @@ class ListNodesTest extends NodesTest {
     }
 
     @Test
-    @Tag("long")
     void lists_go_on_in_a_cluster_of_five_while_members_join_and_leave() {
         nodes.start(5);
         put(60);

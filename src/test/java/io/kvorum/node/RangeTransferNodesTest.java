@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class RangeTransferNodesTest extends NodesTest {
     private static final int KEYS = Coverage.deeper(40, 150);
 
@@ -44,7 +45,6 @@ class RangeTransferNodesTest extends NodesTest {
     }
 
     @Test
-    @Tag("long")
     void nothing_is_ever_not_found_while_a_node_joins_and_afterwards_each_holds_what_it_owns() {
         start(3);
         CompletableFuture<Map<Integer, Integer>> statuses = readAll("node1", "node2", "node3");
@@ -98,7 +98,6 @@ class RangeTransferNodesTest extends NodesTest {
     }
 
     @Test
-    @Tag("long")
     void a_join_that_a_stop_of_the_joiner_interrupted_goes_on_after_its_restart() {
         start(3);
         // With two of the three sources gone the joiner can learn the list and cannot receive enough.

@@ -2,6 +2,7 @@ package io.kvorum.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Threads;
 import io.vertx.core.Future;
@@ -63,6 +64,7 @@ class LaneThreadsTest {
     }
 
     @Test
+    @Tag("long")
     void what_waits_is_seen_by_other_threads() throws InterruptedException {
         submit();
         submit();

@@ -3,6 +3,7 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvorum.testing.Dashboard;
 import io.kvorum.testing.Program;
@@ -28,6 +29,7 @@ class AlertRulesTest {
     }
 
     @Test
+    @Tag("long")
     void each_alarm_sounds_for_its_trouble_and_for_nothing_else() throws Exception {
         Program.Ended checked = Program.run("promtool", "check", "rules", "deploy/alerts.yml");
         assertThat(checked.status()).as(checked.output()).isZero();

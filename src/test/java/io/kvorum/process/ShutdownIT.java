@@ -48,6 +48,7 @@ class ShutdownIT {
     }
 
     @Test
+    @Tag("long")
     void a_clean_stop_keeps_the_actor_and_a_kill_changes_it() {
         String first = actor("before");
         node.process().terminate();
@@ -95,6 +96,7 @@ class ShutdownIT {
     }
 
     @Test
+    @Tag("long")
     void a_closed_terminal_stops_the_node_gracefully_however_often_it_says_so() {
         try (SlowPut put = SlowPut.begin(node.api(), "slow", "finished")) {
             node.process().hangUp();

@@ -2,6 +2,7 @@ package io.kvorum.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerHealth;
@@ -30,6 +31,7 @@ class ScrapedStateTest {
     private static final int ROUNDS = 200_000;
 
     @Test
+    @Tag("long")
     void a_peer_that_went_down_is_seen_by_other_threads() throws InterruptedException {
         PeerHealth health = new PeerHealth(new Backoff(100, 1_000, () -> 0));
         Threads.requireSeen(
@@ -40,6 +42,7 @@ class ScrapedStateTest {
     }
 
     @Test
+    @Tag("long")
     void a_topology_that_took_force_is_seen_by_other_threads() throws InterruptedException {
         Topology initial = Topology.initial(List.of(new Member("node1", "127.0.0.1:1")));
         Membership membership = new Membership(initial, Rings.USUAL, 1, topology -> Future.succeededFuture());

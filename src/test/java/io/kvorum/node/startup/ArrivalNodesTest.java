@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Nodes that come to a cluster, or to what they take for one. */
 @ExtendWith(VertxExtension.class)
+@Tag("long")
 class ArrivalNodesTest extends NodesTest {
     private static final int KEYS = Coverage.deeper(40, 150);
 

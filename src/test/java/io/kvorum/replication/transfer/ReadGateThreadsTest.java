@@ -21,6 +21,7 @@ class ReadGateThreadsTest {
     }
 
     @Test
+    @Tag("long")
     void a_gate_that_was_closed_is_seen_closed_by_other_threads() throws InterruptedException {
         ReadGate readGate = new ReadGate("node1");
         Threads.requireSeen(

@@ -2,6 +2,7 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes start on copies of their files that were taken while they ran. */
+@Tag("long")
 class RollbackSchedulesTest {
     private RoomScript script;
 

@@ -2,6 +2,7 @@ package io.kvorum.sim.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.quorum.QuorumLevel;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Conditional writes while members come, go, lose their disks and are cut off, move by move. */
+@Tag("long")
 class MemberSchedulesTest {
     private static final String KEY = MemberScript.KEY;
     private static final String REFUSED = "voters_unavailable";

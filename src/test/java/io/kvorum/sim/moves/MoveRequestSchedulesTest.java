@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests that meet a move, mostly the one from the members 1, 2, 3 to 3, 4, 5. */
+@Tag("long")
 class MoveRequestSchedulesTest {
     private static final String KEY = "key";
 
@@ -171,7 +172,6 @@ class MoveRequestSchedulesTest {
         assertThat(script.outcome(read)).isEqualTo("new");
     }
 
-    @Tag("long")
     @Test
     void list_of_a_coordinator_that_slept_through_a_move_begins_again() {
         sleepThroughMove();
@@ -182,7 +182,6 @@ class MoveRequestSchedulesTest {
         assertThat(script.outcome(list)).isEqualTo("later");
     }
 
-    @Tag("long")
     @Test
     void write_of_a_coordinator_that_slept_through_a_move_reaches_the_new_replicas() {
         sleepThroughMove();

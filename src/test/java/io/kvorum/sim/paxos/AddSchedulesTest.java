@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Told.Outcome;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Adds, takes and writes that keep the expiry, move by move. The replicas are a, b and c; x and y coordinate. */
+@Tag("long")
 class AddSchedulesTest {
     private static final long HURRIED_MILLIS = 200;
 

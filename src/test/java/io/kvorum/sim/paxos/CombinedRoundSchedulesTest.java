@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.sim.cluster.SimNode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Rounds that send both steps as one. The replicas are the home, b and c; x is another coordinator. */
+@Tag("long")
 class CombinedRoundSchedulesTest {
     private static final Tuning ALWAYS_BUSY = LongStream.range(0, 100)
             .mapToObj(Tuning::draw)

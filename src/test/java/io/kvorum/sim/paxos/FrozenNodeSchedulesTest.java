@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes while the home of their key is frozen. The replicas are a, which is the home, b and c; x is none. All times are simulated. */
+@Tag("long")
 class FrozenNodeSchedulesTest {
     /** Longer than it takes to suspect a node or to call a key idle, and far shorter than a timeout. */
     private static final long SOON_MILLIS = 160;

@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.request.RequestFields;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One caller's requests in an idle cluster. The replicas are the home, b and c; x is none. All times are simulated. */
+@Tag("long")
 class LoneCallerSchedulesTest {
     private static final long MILLI = 1_000_000;
     /** Enough for any request that waits for no timer. */

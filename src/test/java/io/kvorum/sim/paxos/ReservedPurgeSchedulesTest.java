@@ -3,6 +3,7 @@ package io.kvorum.sim.paxos;
 import static io.kvorum.sim.paxos.RoundSchedulesTest.UNUSED_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How reserved keys are purged soon after their end, and what must not follow from it. The replicas are a, b and c. */
+@Tag("long")
 class ReservedPurgeSchedulesTest {
     private static final long WALK_MILLIS = 10_000;
     /** Within this time an unused key is gone, and the purge of old tombstones has not come to it yet. */

@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Told.Outcome;
@@ -28,6 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Twins and late attempts of writes with an id. The replicas are a, which is the home, b and c; x and y are other nodes. */
+@Tag("long")
 class RetrySchedulesTest {
     private static final long WINDOW_MILLIS = 100;
     private static final Tuning REPEATING = Tuning.NONE.asIfLarge();

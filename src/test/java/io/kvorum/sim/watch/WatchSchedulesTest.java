@@ -6,6 +6,7 @@ import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
 import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages.MarkNow;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Schedules of watches that random seeds meet too rarely, in the order of the rules of {@code src/docs/internals/watches.md}. */
+@Tag("long")
 class WatchSchedulesTest {
     private static final String KEY = "a/key";
     private static final WatchRequest WITH_STATE = new WatchRequest(PREFIX, false, true, false, null);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Seeds;
@@ -60,6 +61,7 @@ class StoreMemoryTest {
     }
 
     @Test
+    @Tag("long")
     void a_heap_of_any_regions_holds_what_was_put_last() {
         Seeds.forEach(5, (random, i) -> {
             int region = (1 << 20) << i;
@@ -77,6 +79,7 @@ class StoreMemoryTest {
 
     /** A record takes less than its line. */
     @Test
+    @Tag("long")
     void however_often_records_are_replaced_the_gaps_stay_a_quarter_of_the_memory() {
         Random random = new Random(Seeds.seed());
         for (int i = 0; i < 60_000; i++) {
@@ -97,6 +100,7 @@ class StoreMemoryTest {
 
     /** What a delete leaves takes a small part of what it frees. */
     @Test
+    @Tag("long")
     void however_many_records_are_deleted_the_gaps_stay_a_quarter_of_the_memory() {
         Random random = new Random(Seeds.seed());
         List<String> held = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.kvorum.storage.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Threads;
@@ -44,6 +45,7 @@ class StoreThreadsTest {
     }
 
     @Test
+    @Tag("long")
     void a_new_key_is_seen_by_other_threads() throws InterruptedException {
         Record written = Versions.first("key", "node1@a", 1_000, "value");
         Threads.requireSeen(
