@@ -2,7 +2,6 @@ package io.kvorum.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Threads;
 import io.vertx.core.Future;
@@ -12,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator's loop sends while a scrape of the metrics looks at how much waits. */

@@ -1,7 +1,7 @@
 package io.kvorum.replication;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.testing.Threads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator's loop lets reads wait while a scrape of the metrics looks at how many do. */

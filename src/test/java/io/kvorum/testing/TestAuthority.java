@@ -1,20 +1,20 @@
 package io.kvorum.testing;
 
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.KeyManager;
-import java.security.KeyStore;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** A certificate authority for one test, which writes what it signs as PEM files. */

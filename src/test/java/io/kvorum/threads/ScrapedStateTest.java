@@ -2,7 +2,6 @@ package io.kvorum.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerHealth;
@@ -24,6 +23,7 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator's loop changes these while scrapes of the metrics, on other threads, look at them. */

@@ -2,11 +2,11 @@ package io.kvorum.sim.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.ClusterId;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")

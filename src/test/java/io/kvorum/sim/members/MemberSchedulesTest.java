@@ -2,7 +2,6 @@ package io.kvorum.sim.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.quorum.QuorumLevel;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

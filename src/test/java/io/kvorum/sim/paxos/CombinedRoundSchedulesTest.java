@@ -2,7 +2,6 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.sim.cluster.SimNode;
@@ -14,6 +13,7 @@ import io.kvorum.sim.paxos.Script.Pending;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rounds that send both steps as one. The replicas are the home, b and c; x is another coordinator. */

@@ -6,7 +6,6 @@ import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
 import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.bus.CoordinatorMessages.MarkNow;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
@@ -18,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Schedules of watches that random seeds meet too rarely, in the order of the rules of {@code src/docs/internals/watches.md}. */

@@ -3,7 +3,6 @@ package io.kvorum.storage.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Threads;
@@ -17,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The storage loop changes the store while a scrape of the metrics counts its keys. */
