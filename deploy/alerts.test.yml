@@ -372,6 +372,49 @@ tests:
               summary: "The prefix cache: uses 95% of its quota on kv1"
               runbook: src/docs/operate/runbook.md#a-quota-is-used-up
 
+  - name: a quota is used up at its limit and just short of it, but not while it has room or forbids all growth
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="cache:"}', values: 500 1020 995 995 500}
+      - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="cache:"}', values: 1000x4}
+      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="logs/"}', values: 950x4}
+      - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="logs/"}', values: 1000x4}
+      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="old/"}', values: 850x4}
+      - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="old/"}', values: 0x4}
+    alert_rule_test:
+      - {alertname: KvorumQuotaUsedUp, eval_time: 1m, exp_alerts: []}
+      - alertname: KvorumQuotaUsedUp
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1, prefix: "cache:"}
+            exp_annotations:
+              summary: "The prefix cache: has used up its quota on kv1, which refuses writes that grow it"
+              runbook: src/docs/operate/runbook.md#a-quota-is-used-up
+      - {alertname: KvorumQuotaUsedUp, eval_time: 4m, exp_alerts: []}
+
+  - name: failed items of batches raise the alarm, and so do refused batches, but not mistakes of clients or a quota
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_http_requests_seconds_count{instance="kv1", route="/kv", method="POST", status="200"}', values: 0+1x20}
+      - {series: 'kvorum_batch_items_seconds_count{instance="kv1", method="PUT", status="504"}', values: 0+10x20}
+      - {series: 'kvorum_http_requests_seconds_count{instance="kv2", route="/kv", method="POST", status="503"}', values: 0+1x20}
+      - {series: 'kvorum_http_requests_seconds_count{instance="kv3", route="/kv", method="POST", status="501"}', values: 0+1x20}
+      - {series: 'kvorum_batch_items_seconds_count{instance="kv3", method="PUT", status="412"}', values: 0+10x20}
+      - {series: 'kvorum_batch_items_seconds_count{instance="kv3", method="PUT", status="499"}', values: 0+10x20}
+      - {series: 'kvorum_batch_items_seconds_count{instance="kv3", method="PUT", status="507"}', values: 0+10x20}
+    alert_rule_test:
+      - alertname: KvorumRequestsFail
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: kv1}
+            exp_annotations:
+              summary: kv1 returns 5xx responses to clients
+              runbook: src/docs/operate/runbook.md#requests-fail-with-5xx
+          - exp_labels: {severity: critical, instance: kv2}
+            exp_annotations:
+              summary: kv2 returns 5xx responses to clients
+              runbook: src/docs/operate/runbook.md#requests-fail-with-5xx
+
   - name: a backup grows too old, even after its machine has vanished
     interval: 1m
     input_series:

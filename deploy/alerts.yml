@@ -68,9 +68,15 @@ groups:
           runbook: src/docs/operate/runbook.md#requests-miss-their-quorum
 
       # Also what a node refuses before it asks any replica: not_ready, overloaded. But 501 is the client's mistake, a coding that no node knows.
-      # A 507 has its own alerts: KvorumNodeSick for a full node, and KvorumQuotaLow.
+      # A 507 has its own alerts: KvorumNodeSick for a full node, and KvorumQuotaUsedUp.
+      # A batch has the status 200 when its items fail, and a 5xx only when it is refused as a whole.
       - alert: KvorumRequestsFail
-        expr: sum by (namespace, instance) (rate(kvorum_http_requests_seconds_count{route="/kv/:key",status=~"5..",status!="501",status!="507"}[5m])) > 0
+        expr: >-
+          sum by (namespace, instance) (
+            rate(kvorum_http_requests_seconds_count{route="/kv/:key",status=~"5..",status!="501",status!="507"}[5m])
+            or rate(kvorum_batch_items_seconds_count{status=~"5..",status!="501",status!="507"}[5m])
+            or rate(kvorum_http_requests_seconds_count{route="/kv",method="POST",status=~"5..",status!="501",status!="507"}[5m])
+          ) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -155,6 +161,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The prefix {{ $labels.prefix }} uses {{ $value | humanizePercentage }} of its quota on {{ $labels.instance }}"
+          runbook: src/docs/operate/runbook.md#a-quota-is-used-up
+
+      # A write is refused when it would exceed the limit, so usage may stop just short of it. A quota of 0 forbids growth on purpose.
+      # Only a warning, because a cache may run at its quota all day.
+      - alert: KvorumQuotaUsedUp
+        expr: kvorum_quota_used_bytes / (kvorum_quota_limit_bytes > 0) >= 0.99
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The prefix {{ $labels.prefix }} has used up its quota on {{ $labels.instance }}, which refuses writes that grow it"
           runbook: src/docs/operate/runbook.md#a-quota-is-used-up
 
       - alert: KvorumCertificateExpires

@@ -75,6 +75,14 @@ describe('the logic of the console', () => {
     assert.deepEqual([traffic.reads, traffic.readMedian, traffic.readP99.toFixed(2), traffic.writeMedian], [50, 1, '2.96', null]);
   });
 
+  it('counts the items of batches as reads and writes', async () => {
+    const counts = (count, failed = 0) => ({ count, failed, buckets: [{ le: 0.002, count }] });
+    const sample = (at, n) => ({ at, nodes: [{ id: 'a', requests: {
+      read: counts(n), write: counts(0), batch: counts(2 * n), batchRead: counts(10 * n), batchWrite: counts(30 * n, 5 * n) } }] });
+    const traffic = await call('cluster/traffic.js', 'traffic', sample(1000, 1), sample(2000, 2));
+    assert.deepEqual([traffic.reads, traffic.writes, traffic.batches, traffic.failed, traffic.writeMedian], [11, 30, 2, 5, 1]);
+  });
+
   it('names a sick node', async () => {
     const status = { nodes: [{ id: 'a', state: 'disk-hung' }], joining: [], withoutQuorum: { read: 0, write: 0 } };
     assert.deepEqual(await call('cluster/health.js', 'verdict', status),

@@ -8,8 +8,10 @@ import java.util.List;
  * @param read GET and HEAD of one key
  * @param write PUT, DELETE and PATCH of one key
  * @param batch each counts once, whatever it holds
+ * @param batchRead the items of batches that read; null from a node before 0.6.0
+ * @param batchWrite those that write; null likewise
  */
-public record ServedRequests(Counts read, Counts write, Counts batch) {
+public record ServedRequests(Counts read, Counts write, Counts batch, Counts batchRead, Counts batchWrite) {
     /**
      * The requests of one kind.
      *

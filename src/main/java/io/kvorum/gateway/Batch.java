@@ -3,6 +3,7 @@ package io.kvorum.gateway;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.KeyRequests.KeyRequest;
+import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.Operation;
@@ -35,6 +36,7 @@ public final class Batch {
 
     private final KeyRequests requests;
     private final Admission admission;
+    private final Clock clock;
     private final Scheduler scheduler;
     private final Sender sender;
     private final Function<Operation, RequestOptions> others;
@@ -76,6 +78,7 @@ public final class Batch {
     private static final class Place {
         private final long number;
         private final long line;
+        private final long takenNanos;
         /** Null when the item could not be read. */
         private KeyRequest request;
 
@@ -83,16 +86,20 @@ public final class Batch {
         private Place nextOfKey;
         private long bytes;
         private byte[] answer;
+        /** Null unless the item failed. */
+        private KvorumException problem;
 
-        Place(long number, long line) {
+        Place(long number, long line, long takenNanos) {
             this.number = number;
             this.line = line;
+            this.takenNanos = takenNanos;
         }
     }
 
     Batch(
             KeyRequests requests,
             Admission admission,
+            Clock clock,
             Scheduler scheduler,
             Sender sender,
             Function<Operation, RequestOptions> others,
@@ -101,6 +108,7 @@ public final class Batch {
         this.others = others;
         this.requests = requests;
         this.admission = admission;
+        this.clock = clock;
         this.scheduler = scheduler;
         this.sender = sender;
         this.requestId = requestId;
@@ -160,7 +168,7 @@ public final class Batch {
     }
 
     private void take(BatchItem item) {
-        Place place = new Place(++items, item.line());
+        Place place = new Place(++items, item.line(), clock.nanoTime());
         places.add(place);
         unanswered++;
         try {
@@ -224,6 +232,7 @@ public final class Batch {
         unanswered--;
         leave();
         place.answer = kept(place, answer);
+        sender.itemEnded(outcome(place));
         keep(place, place.answer.length);
         expected = Math.max(answer.length, expected - expected / FADING);
         if (!transport.keepsOrder()) {
@@ -234,6 +243,18 @@ public final class Batch {
             Place first = places.remove();
             handOn(first, first.answer);
         }
+    }
+
+    private ItemOutcome outcome(Place place) {
+        KeyRequest request = place.request;
+        return new ItemOutcome(
+                request == null ? null : request.operation(),
+                place.problem == null
+                        ? KeyRequests.status(place.answer)
+                        : place.problem.code().status(),
+                place.problem,
+                request == null ? Long.MAX_VALUE : request.timeoutMillis(),
+                clock.nanoTime() - place.takenNanos);
     }
 
     private void handOn(Place place, byte[] line) {
@@ -270,6 +291,7 @@ public final class Batch {
     private byte[] problem(Place place, Throwable failure) {
         String what = requestId == null ? "A batch item" : "An item in batch " + requestId;
         KvorumException known = InternalErrors.known(what, failure);
+        place.problem = known;
         Map<String, Object> facts = new LinkedHashMap<>();
         if (place.line > 0) {
             facts.put("line", place.line);

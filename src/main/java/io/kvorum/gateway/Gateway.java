@@ -129,6 +129,6 @@ public final class Gateway {
     public Batch batch(
             Sender sender, Function<Operation, RequestOptions> others, String requestId, Batch.Transport transport) {
         return new Batch(
-                new KeyRequests(this, rules, clock), admission, scheduler, sender, others, requestId, transport);
+                new KeyRequests(this, rules, clock), admission, clock, scheduler, sender, others, requestId, transport);
     }
 }

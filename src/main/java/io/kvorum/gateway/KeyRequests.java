@@ -116,6 +116,11 @@ final class KeyRequests {
                 });
     }
 
+    /** The status of what {@link #answerWithStatus} yielded. */
+    static int status(byte[] answer) {
+        return Arrays.equals(answer, 0, SEVERAL.length, SEVERAL, 0, SEVERAL.length) ? 300 : 200;
+    }
+
     private Future<byte[]> get(Caller caller, KeyRequest request, Waits waits, Function<ReadAnswer, byte[]> json) {
         ReadRequest read = new ReadRequest(request.key(), request.options(), deadline(request), waits);
         long waitMillis = RequestRules.waitMillis(request.timeoutMillis());

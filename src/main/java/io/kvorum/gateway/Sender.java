@@ -27,4 +27,7 @@ public interface Sender {
     default Waits waits() {
         return Waits.NONE;
     }
+
+    /** Hears of each item of a batch as soon as it has its result. */
+    default void itemEnded(ItemOutcome outcome) {}
 }

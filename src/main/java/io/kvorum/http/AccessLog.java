@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AccessLog {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.http");
-    private static final int SERVER_ERROR = 500;
+    static final int SERVER_ERROR = 500;
 
     /** At info these would be most of the log, and say nothing that the client's line at its coordinator does not. */
     private static final String BETWEEN_NODES = "/internal/";
@@ -63,12 +63,15 @@ final class AccessLog {
         return true;
     }
 
-    void ended(Exchange exchange, int status, long nanos) {
-        if (!which.covers(status)) {
+    void ended(ServerExchange exchange, int status, long nanos) {
+        KvorumException problem = problem(exchange);
+        // A batch has the status 200 even if all its items failed.
+        int worst = problem == exchange.problem() ? status : problem.code().status();
+        if (!which.covers(worst)) {
             return;
         }
         // Each level by its own method: the other way makes a builder for every event.
-        if (status >= SERVER_ERROR && !isExpected(exchange.problem())) {
+        if (worst >= SERVER_ERROR && !isExpected(problem)) {
             LOG.warn(line(exchange, status, nanos));
         } else if (exchange.pattern().startsWith(BETWEEN_NODES) || isRoutineProbe(exchange)) {
             if (LOG.isDebugEnabled()) {
@@ -79,6 +82,12 @@ final class AccessLog {
         }
     }
 
+    /** Why the request failed, or else one of its items; null if neither did. */
+    private static KvorumException problem(ServerExchange exchange) {
+        FailedItems items = exchange.failedItems();
+        return exchange.problem() != null || items == null ? exchange.problem() : items.example();
+    }
+
     /** Each client and load balancer sends these up to twice a second. */
     private static boolean isRoutineProbe(Exchange exchange) {
         return exchange.problem() == null
@@ -87,13 +96,13 @@ final class AccessLog {
     }
 
     /** Every node starts and stops, and a cache may run at its quota all day: nobody has to do anything about either. */
-    private static boolean isExpected(KvorumException problemOrNull) {
+    static boolean isExpected(KvorumException problemOrNull) {
         return problemOrNull != null
                 && (problemOrNull.code() == FailureCode.NOT_READY
                         || problemOrNull.code() == FailureCode.QUOTA_EXCEEDED);
     }
 
-    private String line(Exchange exchange, int status, long nanos) {
+    private String line(ServerExchange exchange, int status, long nanos) {
         Caller caller = exchange.caller();
         String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
                 + exchange.requestId() + " from=" + exchange.remote() + (caller.isAccount() ? " by=" : "")
@@ -101,7 +110,11 @@ final class AccessLog {
         if (keys.covers(status) && exchange.pattern().endsWith(ApiRouter.KEY)) {
             line += " key=" + quoted(exchange.rawKey());
         }
-        KvorumException problem = exchange.problem();
+        FailedItems items = exchange.failedItems();
+        if (items != null && items.count() > 0) {
+            line += " failed=" + items.count();
+        }
+        KvorumException problem = problem(exchange);
         return problem == null ? line : line + why(problem);
     }
 

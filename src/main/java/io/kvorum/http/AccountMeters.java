@@ -6,17 +6,32 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts requests by account. No label comes from a client, and their number is bounded. Used on one event loop. */
+/** Counts by account. No label comes from a client, and their number is bounded. Used on one event loop. */
 final class AccountMeters {
     static final int MOST_ACCOUNTS = 100;
 
     private final MeterRegistry registry;
+    private final String name;
+    private final String description;
     private final Map<String, Counter> counters = new HashMap<>();
     private final Counter anonymous;
 
-    AccountMeters(MeterRegistry registry) {
+    private AccountMeters(MeterRegistry registry, String name, String description) {
         this.registry = registry;
+        this.name = name;
+        this.description = description;
         this.anonymous = register("(anonymous)");
+    }
+
+    static AccountMeters ofRequests(MeterRegistry registry) {
+        return new AccountMeters(registry, "kvorum.account.requests", "Key-value requests, by account");
+    }
+
+    static AccountMeters ofOperations(MeterRegistry registry) {
+        return new AccountMeters(
+                registry,
+                "kvorum.account.operations",
+                "Key-value requests with a batch counted as its items, by account");
     }
 
     /** No account has parentheses in its name. The subjects of JWTs are unbounded, and may name people. */
@@ -38,8 +53,8 @@ final class AccountMeters {
     }
 
     private Counter register(String account) {
-        return Counter.builder("kvorum.account.requests")
-                .description("Key-value requests, by account")
+        return Counter.builder(name)
+                .description(description)
                 .tag("account", account)
                 .register(registry);
     }

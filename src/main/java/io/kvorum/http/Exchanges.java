@@ -19,6 +19,7 @@ import io.kvorum.http.server.UploadWatch;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.request.Operation;
 import io.kvorum.request.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -42,7 +43,9 @@ final class Exchanges {
     private final Scheduler scheduler;
     private final HealthSource health;
     private final AccessLog log;
-    private final AccountMeters accounts;
+    private final AccountMeters accountRequests;
+    private final AccountMeters accountOperations;
+    private final PathMeters items;
     private final MeterRegistry meters;
     private final ReservedConnections reserved;
     private final Admission admission;
@@ -70,7 +73,9 @@ final class Exchanges {
         this.scheduler = scheduler;
         this.health = health;
         this.log = new AccessLog(config.log(), clock);
-        this.accounts = new AccountMeters(meters);
+        this.accountRequests = AccountMeters.ofRequests(meters);
+        this.accountOperations = AccountMeters.ofOperations(meters);
+        this.items = PathMeters.ofBatchItems(meters);
         this.meters = meters;
         this.reserved = reserved;
         this.admission = admission;
@@ -216,12 +221,20 @@ final class Exchanges {
         lastAnswerNanos = clock.nanoTime();
     }
 
+    void itemEnded(ServerExchange batch, Operation operationOrNull, int status, long nanos) {
+        items.record(operationOrNull == null ? PathMeters.OTHER : operationOrNull.name(), status, nanos);
+        accountOperations.count(batch.caller());
+    }
+
     /** @param latencyNanos the part of {@code nanos} that the request did not spend following keys */
     void ended(ServerExchange exchange, ApiPath path, int status, long nanos, long latencyNanos) {
-        path.meters().record(exchange.method(), status, latencyNanos);
+        path.meters().record(exchange.method().name(), status, latencyNanos);
         boolean isOfKeys = path.audience() == Audience.DATA;
         if (isOfKeys) {
-            accounts.count(exchange.caller());
+            accountRequests.count(exchange.caller());
+            if (!exchange.hasItems()) {
+                accountOperations.count(exchange.caller());
+            }
         }
         if (!isOfKeys || !log.logIfSlow(exchange, status, latencyNanos)) {
             log.ended(exchange, status, nanos);

@@ -1,18 +1,20 @@
 package io.kvorum.http;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latencies of one path by method and status. Timers are made when first needed and then found by index: looking one
+ * The latencies of one path, or of the items of batches, by method and status. Timers are made when first needed and then found by index: looking one
  * up by its labels would cost more than many a request. Used on one event loop.
  */
 final class PathMeters {
     static final String NAME = "kvorum.http.requests";
+    static final String ITEMS_NAME = "kvorum.batch.items";
+    static final String OTHER = "other";
 
     private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "PATCH");
     private static final int STATUSES = 600;
@@ -33,13 +35,26 @@ final class PathMeters {
     };
 
     private final MeterRegistry registry;
-    private final String pattern;
+    private final String name;
+    private final String description;
+    private final Tags tags;
     private final Timer[][] timers = new Timer[METHODS.size() + 1][];
 
     /** @param pattern the path's pattern, never a path that a client chose */
     PathMeters(MeterRegistry registry, String pattern) {
+        this(registry, NAME, "HTTP request count and latency", Tags.of("route", pattern));
+    }
+
+    private PathMeters(MeterRegistry registry, String name, String description, Tags tags) {
         this.registry = registry;
-        this.pattern = pattern;
+        this.name = name;
+        this.description = description;
+        this.tags = tags;
+    }
+
+    /** An item has the method and status that it would have as a request of its own, so that queries can add up both. */
+    static PathMeters ofBatchItems(MeterRegistry registry) {
+        return new PathMeters(registry, ITEMS_NAME, "Count and latency of the items of HTTP batches", Tags.empty());
     }
 
     /** The upper bounds of the buckets of every timer, ascending. */
@@ -47,24 +62,24 @@ final class PathMeters {
         return List.of(BUCKETS);
     }
 
-    void record(HttpMethod method, int status, long nanos) {
-        int found = METHODS.indexOf(method.name());
+    void record(String method, int status, long nanos) {
+        int found = METHODS.indexOf(method);
         int index = found < 0 ? METHODS.size() : found;
         if (timers[index] == null) {
             timers[index] = new Timer[STATUSES];
         }
         Timer timer = timers[index][status];
         if (timer == null) {
-            timer = timer(found < 0 ? "other" : method.name(), status);
+            timer = timer(found < 0 ? OTHER : method, status);
             timers[index][status] = timer;
         }
         timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
     private Timer timer(String method, int status) {
-        return Timer.builder(NAME)
-                .description("HTTP request count and latency")
-                .tag("route", pattern)
+        return Timer.builder(name)
+                .description(description)
+                .tags(tags)
                 .tag("method", method)
                 .tag("status", Integer.toString(status))
                 .serviceLevelObjectives(BUCKETS)

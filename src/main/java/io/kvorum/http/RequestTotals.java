@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 
 /** Adds up the timers of {@link PathMeters} for a node's status, so that a request is counted only once. */
 public final class RequestTotals {
+    private static final List<String> READS = List.of("GET", "HEAD");
+    private static final List<String> WRITES = List.of("PUT", "DELETE", "PATCH");
     private static final int SERVER_ERROR = 500;
     private static final double NANOS_OF_A_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -22,21 +24,26 @@ public final class RequestTotals {
 
     /** What all servers of the node have answered so far. Callable from any thread. */
     public static ServedRequests of(MeterRegistry registry) {
-        Collection<Timer> timers = registry.find(PathMeters.NAME).timers();
+        Collection<Timer> ofKeys =
+                registry.find(PathMeters.NAME).tag("route", "/kv/:key").timers();
+        Collection<Timer> ofAllKeys =
+                registry.find(PathMeters.NAME).tag("route", "/kv").timers();
+        Collection<Timer> ofItems = registry.find(PathMeters.ITEMS_NAME).timers();
         return new ServedRequests(
-                sum(timers, "/kv/:key", List.of("GET", "HEAD")),
-                sum(timers, "/kv/:key", List.of("PUT", "DELETE", "PATCH")),
-                sum(timers, "/kv", List.of("POST")));
+                sum(ofKeys, READS),
+                sum(ofKeys, WRITES),
+                sum(ofAllKeys, List.of("POST")),
+                sum(ofItems, READS),
+                sum(ofItems, WRITES));
     }
 
-    private static Counts sum(Collection<Timer> timers, String route, List<String> methods) {
+    private static Counts sum(Collection<Timer> timers, List<String> methods) {
         List<Duration> bounds = PathMeters.bounds();
         long[] within = new long[bounds.size()];
         long count = 0;
         long failed = 0;
         for (Timer timer : timers) {
-            if (route.equals(timer.getId().getTag("route"))
-                    && methods.contains(timer.getId().getTag("method"))) {
+            if (methods.contains(timer.getId().getTag("method"))) {
                 HistogramSnapshot snapshot = timer.takeSnapshot();
                 CountAtBucket[] buckets = snapshot.histogramCounts();
                 for (int i = 0; i < within.length; i++) {

@@ -4,6 +4,7 @@ import io.kvorum.access.Caller;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.ItemOutcome;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.Problems;
@@ -94,6 +95,9 @@ final class ServerExchange implements Exchange {
     private KvorumException problem;
     /** The last refusal that went on the audit trail. */
     private KvorumException audited;
+
+    /** Null unless it {@link #hasItems}. */
+    private FailedItems failedItems;
 
     private boolean ended;
     /** Whether all of the answer is sent, or never will be. */
@@ -309,6 +313,28 @@ final class ServerExchange implements Exchange {
         return waits.next();
     }
 
+    @Override
+    public void itemEnded(ItemOutcome item) {
+        boolean isUnwanted =
+                request.response().closed() || hadNoTime(item.status(), item.timeoutMillis(), item.nanos());
+        int status = isUnwanted ? Exchanges.CLIENT_GONE : item.status();
+        if (failedItems == null) {
+            failedItems = new FailedItems();
+        }
+        failedItems.note(status, item.problem());
+        owner.itemEnded(this, item.operation(), status, item.nanos());
+    }
+
+    /** Whether the request is a batch, and an item has ended. */
+    boolean hasItems() {
+        return failedItems != null;
+    }
+
+    /** Null unless it {@link #hasItems}. */
+    FailedItems failedItems() {
+        return failedItems;
+    }
+
     /** The longest that one of its reads or writes waited for this. */
     long waitedNanos(Waits.Cause cause) {
         return waits == null ? 0 : waits.nanos(cause);
@@ -426,7 +452,8 @@ final class ServerExchange implements Exchange {
             }
         }
         if (stream == null) {
-            ended(gone || hadNoTime(given.status()) ? Exchanges.CLIENT_GONE : logged(given.status()));
+            boolean hadNoTime = counted && hadNoTime(given.status(), givenMillis, owner.nanoTime() - completeNanos);
+            ended(gone || hadNoTime ? Exchanges.CLIENT_GONE : logged(given.status()));
         } else {
             stream.onComplete(sent -> ended(logged(given.status())), this::breakOff);
         }
@@ -463,10 +490,10 @@ final class ServerExchange implements Exchange {
     }
 
     /** Whether it failed because its client gave it less time than anybody can promise to need. */
-    private boolean hadNoTime(int status) {
+    private static boolean hadNoTime(int status, long timeoutMillis, long tookNanos) {
         boolean late = status == UNAVAILABLE || status == UNKNOWN;
-        boolean hurried = counted && givenMillis < Coordinator.LEAST_MILLIS;
-        return late && hurried && remainingMillis(completeNanos) <= -givenMillis;
+        boolean hurried = timeoutMillis < Coordinator.LEAST_MILLIS;
+        return late && hurried && TimeUnit.NANOSECONDS.toMillis(tookNanos) >= timeoutMillis;
     }
 
     /** Writes the answer, or another one when there is no memory for it; says which. */

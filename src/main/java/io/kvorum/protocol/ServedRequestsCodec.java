@@ -13,7 +13,8 @@ import java.util.List;
 /**
  * The member {@code requests} of a node's status:
  *
- * <pre>{"read":{"count":123,"failed":0,"buckets":[{"le":0.001,"count":100},…]},"write":{…},"batch":{…}}</pre>
+ * <pre>{"read":{"count":123,"failed":0,"buckets":[{"le":0.001,"count":100},…]},"write":{…},"batch":{…},
+ * "batchRead":{…},"batchWrite":{…}}</pre>
  */
 final class ServedRequestsCodec {
     private ServedRequestsCodec() {}
@@ -23,10 +24,15 @@ final class ServedRequestsCodec {
         write(json, "read", requests.read());
         write(json, "write", requests.write());
         write(json, "batch", requests.batch());
+        write(json, "batchRead", requests.batchRead());
+        write(json, "batchWrite", requests.batchWrite());
         json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, String kind, Counts counts) throws IOException {
+        if (counts == null) {
+            return;
+        }
         json.writeObjectFieldStart(kind);
         json.writeNumberField("count", counts.count());
         json.writeNumberField("failed", counts.failed());
@@ -41,12 +47,15 @@ final class ServedRequestsCodec {
         json.writeEndObject();
     }
 
-    /** Null when any part has another form: the rest of the status is still of use then. */
+    /** Null when a part that all versions send has another form: the rest of the status is still of use then. */
     static ServedRequests read(JsonObject json) {
         Counts read = counts(json.getValue("read"));
         Counts write = counts(json.getValue("write"));
         Counts batch = counts(json.getValue("batch"));
-        return read == null || write == null || batch == null ? null : new ServedRequests(read, write, batch);
+        return read == null || write == null || batch == null
+                ? null
+                : new ServedRequests(
+                        read, write, batch, counts(json.getValue("batchRead")), counts(json.getValue("batchWrite")));
     }
 
     private static Counts counts(Object value) {

@@ -20,7 +20,7 @@ class RequestTotalsTest {
 
     private void answered(HttpMethod method, String route, int status, long millis) {
         new PathMeters(registry, route)
-                .record(method, status, Duration.ofMillis(millis).toNanos());
+                .record(method.name(), status, Duration.ofMillis(millis).toNanos());
     }
 
     @Test

@@ -109,7 +109,7 @@ class SlowLogTest {
     @Test
     void the_labels_of_accounts_are_bounded() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        AccountMeters meters = new AccountMeters(registry);
+        AccountMeters meters = AccountMeters.ofRequests(registry);
 
         for (int i = 0; i < 150; i++) {
             meters.count(new Caller(Caller.Kind.JWT, "person" + i, Rights.ALL));

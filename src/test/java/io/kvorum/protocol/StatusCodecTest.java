@@ -40,7 +40,7 @@ class StatusCodecTest {
                 new ClockStatus("wrong", -7L, "Set it"),
                 0.5,
                 List.of("b", "c"),
-                new ServedRequests(counts(7), counts(8), counts(9)),
+                new ServedRequests(counts(7), counts(8), counts(9), counts(10), counts(11)),
                 new StorageStatus("disk", 6, 7, 8),
                 Sickness.DISK_HUNG);
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
@@ -54,6 +54,17 @@ class StatusCodecTest {
         Buffer body = Buffer.buffer("{\"moons\":[1],\"state\":\"moving\",\"epoch\":7,\"keys\":\"many\"}");
         assertThat(StatusCodec.decode(body))
                 .isEqualTo(new NodeStatus("moving", null, null, 7, null, null, null, null, null, null));
+    }
+
+    @Test
+    void an_older_version_does_not_count_the_items_of_batches() throws MalformedRecordException {
+        String none = "{\"count\":0,\"failed\":0,\"buckets\":[]}";
+        String requests = "{\"read\":" + none + ",\"write\":" + none + ",\"batch\":" + none + "}";
+
+        NodeStatus status =
+                StatusCodec.decode(Buffer.buffer("{\"state\":\"up\",\"epoch\":7,\"requests\":" + requests + "}"));
+
+        assertThat(Buffer.buffer(StatusCodec.encode(status)).toString()).contains("\"requests\":" + requests);
     }
 
     @ParameterizedTest

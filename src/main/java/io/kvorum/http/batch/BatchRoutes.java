@@ -6,6 +6,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.BatchItem;
 import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.ItemOutcome;
 import io.kvorum.gateway.Sender;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.Answer;
@@ -175,6 +176,11 @@ public final class BatchRoutes {
         @Override
         public Waits waits() {
             return exchange.waits();
+        }
+
+        @Override
+        public void itemEnded(ItemOutcome outcome) {
+            exchange.itemEnded(outcome);
         }
     }
 

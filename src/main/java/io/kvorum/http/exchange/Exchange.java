@@ -3,6 +3,7 @@ package io.kvorum.http.exchange;
 import io.kvorum.access.Caller;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.ItemOutcome;
 import io.kvorum.http.server.BodyLines;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.RequestField;
@@ -131,6 +132,9 @@ public interface Exchange {
      * @param listener hears that there are new lines, or that the body has ended in any way
      */
     BodyLines lines(int longest, Runnable listener);
+
+    /** Counts one item of a batch, whose own status says nothing about its items. */
+    default void itemEnded(ItemOutcome outcome) {}
 
     /** Tells whether the caller has given up on a write that has been read by now, and that has this timeout. */
     default Abandonment abandonment(long timeoutMillis) {

@@ -5,20 +5,22 @@
 /** @typedef {{at: number, nodes: Pick<Member, 'id' | 'requests'>[]}} Sample */
 
 /**
- * The requests of one kind that the members served between two samples. A member that restarted or was silent in between is left out,
+ * The requests of these kinds that the members served between two samples. A member that restarted or was silent in between is left out,
  * because its counters cannot be compared.
  * @param {Sample} before
  * @param {Sample} after
- * @param {string} kind
+ * @param {string[]} kinds
  * @returns {RequestCounts}
  */
-function served(before, after, kind) {
+function served(before, after, kinds) {
   const sum = { count: 0, failed: 0 };
   /** @type {Map<number, number>} */
   const buckets = new Map();
-  for (const node of after.nodes) {
-    const now = node.requests?.[kind];
-    const then = before.nodes.find(({ id }) => id === node.id)?.requests?.[kind];
+  const counters = after.nodes.flatMap((node) => {
+    const earlier = before.nodes.find(({ id }) => id === node.id);
+    return kinds.map((kind) => ({ now: node.requests?.[kind], then: earlier?.requests?.[kind] }));
+  });
+  for (const { now, then } of counters) {
     if (!now || !then || now.count < then.count) continue;
     sum.count += now.count - then.count;
     sum.failed += Math.max(0, now.failed - then.failed);
@@ -50,7 +52,9 @@ function latency({ count, buckets }, quantile) {
  * @param {Sample} after
  */
 export function traffic(before, after) {
-  const [read, write, batch] = ['read', 'write', 'batch'].map((kind) => served(before, after, kind));
+  const read = served(before, after, ['read', 'batchRead']);
+  const write = served(before, after, ['write', 'batchWrite']);
+  const batch = served(before, after, ['batch']);
   const seconds = (after.at - before.at) / 1000;
   return {
     time: after.at / 1000,

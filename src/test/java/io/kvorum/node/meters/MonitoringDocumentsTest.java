@@ -36,11 +36,12 @@ class MonitoringDocumentsTest {
 
     private static String scrape;
 
-    /** Some metrics exist only with TLS or a quota, or after a request was refused. */
+    /** Some metrics exist only with TLS or a quota, or after a batch or a refusal. */
     @BeforeAll
     static void scrapeSecuredNode(@TempDir Path directory) {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         String monitor = accounts.bearer("prometheus", "monitor");
+        String writer = accounts.bearer("shop", "write:");
         TestAuthority authority = new TestAuthority(directory.resolve("certs"));
         List<String> settings = new ArrayList<>(authority.settings("optional", authority.node("node1")));
         settings.add(accounts.setting());
@@ -48,6 +49,7 @@ class MonitoringDocumentsTest {
         try (TestNodes nodes = new TestNodes(directory.resolve("data")).with(settings.toArray(String[]::new))) {
             nodes.startUnmet("node1");
             assertThat(Http.get(nodes.url("node1", "/kv/a")).status()).isEqualTo(401);
+            Http.post(nodes.url("node1", "/kv"), "[{}]", "Authorization", writer);
             scrape = Http.get(nodes.url("node1", "/metrics"), "Authorization", monitor)
                     .body();
         }
