@@ -18,6 +18,7 @@ import io.kvorum.storage.metadata.CleanMarker;
 import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.metadata.PurgeFiles;
+import io.kvorum.storage.metadata.SetAsideFiles;
 import io.kvorum.storage.metadata.SmallFiles;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.QuotaKeeper;
@@ -86,6 +87,7 @@ public final class StorageEngine {
     private final PromiseFloor promiseFloor;
     private final Closing closing;
     private final PurgeFiles purgeFiles;
+    private final SetAsideFiles setAsideFiles;
     private Consumer<List<Record>> beforeCommit = records -> {};
     private List<String> downMembers = List.of();
     /** As it is on disk, or on its way there. */
@@ -120,7 +122,8 @@ public final class StorageEngine {
         this.lists = new Lists(scheduler);
         this.files = new SmallFiles(disk, background, wal::fail);
         this.promiseFloor = new PromiseFloor(files, recovered.promiseFloorMillis());
-        this.purgeFiles = new PurgeFiles(ports, files, promiseFloor, recovered.purged(), listener::notice);
+        this.purgeFiles = new PurgeFiles(files, promiseFloor, recovered.purged());
+        this.setAsideFiles = new SetAsideFiles(ports, files, listener::notice);
         this.closing = new Closing(disk, background, writer);
         this.snapshots = new Snapshots(
                 settings,
@@ -272,7 +275,7 @@ public final class StorageEngine {
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         requireOpen();
         space.require(records.stream().mapToLong(record -> record.line().length).sum(), false);
-        purgeFiles.setAside(records, done);
+        setAsideFiles.setAside(records, done);
     }
 
     /** Sets who sees the records of each group commit while {@link #find} still shows those that they replace. */

@@ -1,0 +1,58 @@
+package io.kvorum.storage.metadata;
+
+import io.kvorum.port.Disk;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.version.Record;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** {@code set-aside-<millis>.ndjson} receives the records of old files that the node does not serve. Used on the owner's loop. */
+public final class SetAsideFiles {
+    private final StoragePorts ports;
+    private final SmallFiles files;
+    private final Consumer<String> notices;
+
+    /** Null until this process sets something aside. */
+    private String asideFile;
+
+    /** Used on the background. */
+    private long asideBytes;
+
+    public SetAsideFiles(StoragePorts ports, SmallFiles files, Consumer<String> notices) {
+        this.ports = ports;
+        this.files = files;
+        this.notices = notices;
+    }
+
+    /** Saves these records for the operator; {@code done} is as of {@link StorageEngine#replaceFile}. */
+    public void setAside(List<Record> records, Consumer<Throwable> done) {
+        if (asideFile == null) {
+            asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
+            notices.accept("This node's data is out of date: some of its values appear to have been deleted on the"
+                    + " other replicas, so they are being moved to " + asideFile
+                    + ". If you still need any of them, write them to the cluster again. Then delete the file");
+        }
+        String name = asideFile;
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        for (Record record : records) {
+            lines.writeBytes(record.line());
+            lines.write('\n');
+        }
+        files.change(name, () -> append(name, lines.toByteArray()), done);
+    }
+
+    private void append(String name, byte[] lines) throws IOException {
+        try (Disk.DiskFile file = ports.disk().open(name)) {
+            // An earlier attempt may have left half a line on a full disk.
+            file.truncate(asideBytes);
+            file.write(asideBytes, ByteBuffer.wrap(lines));
+            Durable.sync(file, name);
+        }
+        Durable.syncDirectory(ports.disk());
+        asideBytes += lines.length;
+    }
+}
