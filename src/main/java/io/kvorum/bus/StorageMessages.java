@@ -187,7 +187,8 @@ public sealed interface StorageMessages {
      * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
      * @param cursor null at first, and then the cursor of the slice before
      */
-    public record NextEnded(Ended kind, long untilMillis, String cursor) implements StorageMessages, AboutNode<Slice> {}
+    public record NextEnded(Ended kind, long untilMillis, Predicate<String> wanted, String cursor)
+            implements StorageMessages, AboutNode<Slice> {}
 
     /**
      * Some encoded records of a walk.
@@ -238,7 +239,7 @@ public sealed interface StorageMessages {
     public record GetLastCommit() implements StorageMessages, AboutNode<Long> {}
 
     /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
-    public record CheckRoom(List<String> downMembers) implements StorageMessages, AboutNode<Boolean> {}
+    public record CheckRoom(List<String> downMembers) implements StorageMessages, AboutNode<List<String>> {}
 
     /** Ask how far this node has purged. */
     public record GetPurgeHorizon() implements StorageMessages, AboutNode<PurgeHorizon> {}

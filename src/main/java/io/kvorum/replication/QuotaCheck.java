@@ -19,6 +19,7 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Refuses a client's write that would exceed one of this node's quotas. It runs before any replica has seen the write, so the refusal is
@@ -28,11 +29,13 @@ final class QuotaCheck {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final ReadPath reads;
+    private final Supplier<Layout> layout;
 
-    QuotaCheck(ReplicationSettings settings, ReplicationPorts ports, ReadPath reads) {
+    QuotaCheck(ReplicationSettings settings, ReplicationPorts ports, ReadPath reads, Supplier<Layout> layout) {
         this.settings = settings;
         this.ports = ports;
         this.reads = reads;
+        this.layout = layout;
     }
 
     /** Whether the write would exceed a quota if its key were new. If not, it needs no {@link #require}. */
@@ -95,8 +98,10 @@ final class QuotaCheck {
             return;
         }
         long growth = growth(request, replaced(request, seen));
-        QuotaUsage exceeded = growth <= 0 ? null : ports.replicas().quotas().exceededBy(request.key(), growth);
+        Quotas quotas = ports.replicas().quotas();
+        QuotaUsage exceeded = growth <= 0 ? null : quotas.exceededBy(request.key(), growth);
         if (exceeded != null) {
+            quotas.refused(exceeded, growth);
             throw refusal(exceeded, growth);
         }
     }
@@ -129,7 +134,23 @@ final class QuotaCheck {
                 FailureCode.QUOTA_EXCEEDED,
                 "Quota exceeded for prefix \"" + prefix + "\" on node " + settings.self() + ": " + usage.usedBytes()
                         + " of " + usage.limitBytes() + " bytes are in use, and the write needs " + growth
-                        + " more. Delete keys or increase storage.quotas. Run \"kvorum usage\" to see what is using the space",
+                        + " more. Delete keys or increase storage.quotas. Run \"kvorum usage\" to see what is using the space"
+                        + purgeObstacle(),
                 Map.of("prefix", prefix, "usedBytes", usage.usedBytes(), "limitBytes", usage.limitBytes()));
+    }
+
+    /** Why deleting keys would not help now; empty if it would. */
+    private String purgeObstacle() {
+        if (!settings.retention().isLimited()) {
+            return ". Deleted keys still use some of the quota, because tombstones.keepSeconds is 0";
+        }
+        List<String> down = layout.get().ring().nodes().stream()
+                .filter(node -> !ports.replicas().admits(node))
+                .toList();
+        return down.isEmpty()
+                ? ""
+                : ". Deleted keys still use some of the quota until you start or remove the "
+                        + (down.size() == 1 ? "node that is down: " : "nodes that are down: ")
+                        + String.join(", ", down);
     }
 }

@@ -61,7 +61,7 @@ final class WritePath {
         this.reads = reads;
         this.forwarder = forwarder;
         this.repeats = new PlainRepeat(settings, ports);
-        this.quota = new QuotaCheck(settings, ports, reads);
+        this.quota = new QuotaCheck(settings, ports, reads, layout);
         this.copies = new WriteFanOut(settings.self(), settings.busy().writes(), ports);
     }
 

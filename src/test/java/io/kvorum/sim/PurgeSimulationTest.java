@@ -16,6 +16,14 @@ class PurgeSimulationTest {
                 .run("tombstones purged", "purge held up", "node let go");
     }
 
+    @Test
+    @Tag("long")
+    void deleted_keys_stay_deleted_when_a_quota_has_them_purged_early() {
+        Simulation.runPurging(128, Tuning.draw(128), null)
+                .coverage()
+                .requireAll("client heard quota_exceeded", "tombstones purged early");
+    }
+
     /** Full replicas refuse a record of {@link LaterWrites} for longer than tombstones are kept. */
     @Test
     @Tag("long")

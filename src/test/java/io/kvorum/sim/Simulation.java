@@ -146,7 +146,9 @@ final class Simulation {
             return new Simulation(seed, settings, withRollback(faults, settings, seed), Upgrade.done(settings), log)
                     .run(tuning);
         }
-        return new Simulation(seed, settings, faults, upgrade(seed, settings), log).run(tuning);
+        // Only the highest levels purge early, and few seeds have a quota.
+        Upgrade upgrade = tuning.quotas().isEmpty() ? upgrade(seed, settings) : Upgrade.done(settings);
+        return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
     }
 
     /** The other replicas can tell only if their directories are older than the copy, and they hold their ranges. */

@@ -321,7 +321,7 @@ public final class OwnStorage implements RepairStorage {
 
     @Override
     public RecordWalk ended(Ended kind, long untilMillis) {
-        return (wanted, cursor) -> page(new StorageMessages.NextEnded(kind, untilMillis, cursor));
+        return (wanted, cursor) -> page(new StorageMessages.NextEnded(kind, untilMillis, wanted, cursor));
     }
 
     private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
@@ -386,7 +386,7 @@ public final class OwnStorage implements RepairStorage {
     }
 
     @Override
-    public Future<Boolean> checkRoom(List<String> downMembers) {
+    public Future<List<String>> checkRoom(List<String> downMembers) {
         return ask(new StorageMessages.CheckRoom(downMembers));
     }
 

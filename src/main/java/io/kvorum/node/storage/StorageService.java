@@ -273,12 +273,12 @@ public final class StorageService {
     }
 
     private Future<String> dropExpiredValues(StorageMessages.DropExpiredValues drop) {
-        return prefetched(then -> prefetcher.ended(drop.kind(), drop.cursor(), drop.untilMillis(), then))
+        return prefetched(then -> prefetcher.ended(drop.kind(), drop.cursor(), drop.untilMillis(), key -> true, then))
                 .compose(warm -> reservedRecords.dropExpiredValues(drop.kind(), drop.untilMillis(), drop.cursor()));
     }
 
     private Future<StorageMessages.Slice> nextEnded(StorageMessages.NextEnded next) {
-        return prefetched(then -> prefetcher.ended(next.kind(), next.cursor(), next.untilMillis(), then))
+        return prefetched(then -> prefetcher.ended(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), then))
                 .map(warm -> ended(next));
     }
 
@@ -286,7 +286,7 @@ public final class StorageService {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        String cursor = engine.ended(next.kind(), next.cursor(), next.untilMillis(), record -> {
+        String cursor = engine.ended(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
             lines.add(record.line());
             digests.add(record.digest());
             bytes[0] += record.length();

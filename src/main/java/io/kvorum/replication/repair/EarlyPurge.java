@@ -7,8 +7,12 @@ import io.kvorum.replication.Retention;
 import io.kvorum.storage.table.Ended;
 import io.kvorum.version.Level;
 import java.util.List;
+import java.util.function.Predicate;
 
-/** Has {@link TombstonePurge} remove tombstones as early as is safe while this node is short of room. Used on the coordinator's loop. */
+/**
+ * Has {@link TombstonePurge} remove tombstones as early as is safe while this node, or one of its quotas, is short of room. A cache may
+ * stay at its quota for good, so a quota shortens the retention only of its own keys. Used on the coordinator's loop.
+ */
 final class EarlyPurge {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -47,20 +51,21 @@ final class EarlyPurge {
         }
         List<String> down =
                 members.stream().filter(node -> !ports.replicas().admits(node)).toList();
-        host.storage().checkRoom(down).otherwise(false).onSuccess(isShort -> {
+        host.storage().checkRoom(down).otherwise(List.of()).onSuccess(prefixes -> {
+            boolean isShort = !prefixes.isEmpty();
             if (isShort && down.isEmpty() && !stopped) {
-                begin();
+                begin(key -> prefixes.stream().anyMatch(key::startsWith));
             } else {
                 start();
             }
         });
     }
 
-    private void begin() {
+    private void begin(Predicate<String> wanted) {
         Retention shortened = settings.retention().shortened();
         RecordWalk tombstones =
                 host.storage().ended(Ended.TOMBSTONES, ports.clock().wallMillis() - shortened.keepMillis());
-        walk = purge.walkOf(tombstones, shortened, this::start);
+        walk = purge.walkOf(tombstones, wanted, shortened, this::start);
         walk.start();
     }
 }

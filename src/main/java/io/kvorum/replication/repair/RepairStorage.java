@@ -41,7 +41,7 @@ public interface RepairStorage {
     Future<Long> lastCommit();
 
     /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
-    Future<Boolean> checkRoom(List<String> downMembers);
+    Future<List<String>> checkRoom(List<String> downMembers);
 
     /** How far this node has purged. */
     Future<PurgeHorizon> purgeHorizon();

@@ -40,7 +40,7 @@ public final class ReservedRecords {
      */
     public Future<String> dropExpiredValues(Ended kind, long untilMillis, String from) {
         List<Record> tombstones = new ArrayList<>();
-        String cursor = engine.ended(kind, from, untilMillis, stored -> {
+        String cursor = engine.ended(kind, from, untilMillis, key -> true, stored -> {
             Record record = stored.record();
             tombstones.add(Record.of(record.key(), kind.swept(record.versioned(), untilMillis)));
             return tombstones.size() < AT_ONCE;

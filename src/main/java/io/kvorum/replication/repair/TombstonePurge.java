@@ -119,9 +119,8 @@ public final class TombstonePurge {
     }
 
     /** A walk, not yet started, that purges these tombstones by another retention. */
-    PacedWalk walkOf(RecordWalk records, Retention retention, Runnable ended) {
-        return new PacedWalk(
-                ports, records, new Visit(layout.get().ring(), retention, key -> true, visit -> ended.run()));
+    PacedWalk walkOf(RecordWalk records, Predicate<String> wanted, Retention retention, Runnable ended) {
+        return new PacedWalk(ports, records, new Visit(layout.get().ring(), retention, wanted, visit -> ended.run()));
     }
 
     /** One walk over all tombstones, by one ring. */

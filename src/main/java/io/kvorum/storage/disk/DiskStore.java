@@ -242,8 +242,9 @@ public final class DiskStore implements Store {
     }
 
     @Override
-    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
-        return call(() -> new Slice(table).ended(kind, cursor, untilMillis, decoding(action)));
+    public String ended(
+            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
+        return call(() -> new Slice(table).ended(kind, cursor, untilMillis, wanted, decoding(action)));
     }
 
     private Slice.Lines decoding(Predicate<StoredRecord> action) {

@@ -120,11 +120,12 @@ final class Slice {
     }
 
     /** See {@link io.kvorum.storage.table.Store#ended}. */
-    String ended(Ended kind, String cursor, long untilMillis, Lines lines) throws IOException {
+    String ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Lines lines)
+            throws IOException {
         byte[] from = cursor == null
                 ? Rows.time(Rows.kind(kind), Long.MIN_VALUE)
                 : HexFormat.of().parseHex(cursor);
-        byte[] next = records(from, Rows.end(Rows.time(Rows.kind(kind), untilMillis)), key -> true, lines);
+        byte[] next = records(from, Rows.end(Rows.time(Rows.kind(kind), untilMillis)), wanted, lines);
         return next == null ? null : HexFormat.of().formatHex(next);
     }
 }

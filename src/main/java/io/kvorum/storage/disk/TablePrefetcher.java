@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Has reader threads make the reads that a {@link DiskStore} is about to make. */
 final class TablePrefetcher implements Prefetcher {
@@ -127,8 +128,8 @@ final class TablePrefetcher implements Prefetcher {
     }
 
     @Override
-    public void ended(Ended kind, String cursor, long untilMillis, Runnable then) {
-        run(() -> new Slice(table).ended(kind, cursor, untilMillis, Slice.Lines.IGNORED), then);
+    public void ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
+        run(() -> new Slice(table).ended(kind, cursor, untilMillis, wanted, Slice.Lines.IGNORED), then);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.kvorum.storage.metadata.SetAsideFiles;
 import io.kvorum.storage.metadata.SmallFiles;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.QuotaKeeper;
+import io.kvorum.storage.quota.QuotaUsage;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.storage.recovery.Opening;
 import io.kvorum.storage.recovery.Recovery;
@@ -141,8 +142,8 @@ public final class StorageEngine {
                 snapshots::memoryHeldBack);
         this.appender = new Appender(settings, listener, store, wal, minter, time, guards);
         this.quotas = table == null
-                ? new QuotaKeeper(store, scheduler, settings.memory()::capacityFor, this::isOpen, () -> {})
-                : new QuotaKeeper(store, scheduler, counter -> table.capacityBytes(), this::isOpen, table::flush);
+                ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, this::isOpen, () -> {})
+                : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), this::isOpen, table::flush);
         this.lostRecords = recovered.lostRecords();
         if (table != null) {
             table.start();
@@ -284,15 +285,28 @@ public final class StorageEngine {
     }
 
     /**
-     * Whether there are tombstones while memory or disk is nearly full.
+     * The prefixes whose tombstones should go early: those of the quotas that are nearly full, or the empty one if memory or disk is.
      *
      * @param down members that prevent a purge; refusals for lack of room name them until the next call
      */
-    public boolean checkRoom(List<String> down) {
+    public List<String> checkRoom(List<String> down) {
         downMembers = down;
-        return tombstones() > 0
-                && (freeRecordMemory() < memory.claimedMemory() / HEADROOM_PART
-                        || space.lacksRoomFor(store.bytes() / HEADROOM_PART));
+        if (tombstones() == 0) {
+            return List.of();
+        }
+        if (freeRecordMemory() < memory.claimedMemory() / HEADROOM_PART
+                || space.lacksRoomFor(store.bytes() / HEADROOM_PART)) {
+            return List.of("");
+        }
+        return quotas().usage().stream()
+                .filter(StorageEngine::isShortOfRoom)
+                .map(usage -> usage.quota().prefix())
+                .toList();
+    }
+
+    private static boolean isShortOfRoom(QuotaUsage usage) {
+        long used = usage.usedBytes();
+        return used > 0 && (usage.isFull() || usage.limitBytes() - used < used / HEADROOM_PART);
     }
 
     private int tombstones() {
@@ -396,8 +410,9 @@ public final class StorageEngine {
     }
 
     /** Shows durable records that time has made removable, see {@link Store#ended}. */
-    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
-        return store.ended(kind, cursor, untilMillis, action);
+    public String ended(
+            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
+        return store.ended(kind, cursor, untilMillis, wanted, action);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.kvorum.storage.quota;
 
+import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
+import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.table.PrefixCounter;
 import io.kvorum.storage.table.Store;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.function.ToLongFunction;
 public final class QuotaKeeper {
     private final Store store;
     private final Scheduler scheduler;
+    private final Clock clock;
     private final ToLongFunction<PrefixCounter> capacity;
     private final BooleanSupplier isOpen;
     private final Runnable counted;
@@ -23,12 +26,13 @@ public final class QuotaKeeper {
      */
     public QuotaKeeper(
             Store store,
-            Scheduler scheduler,
+            StoragePorts ports,
             ToLongFunction<PrefixCounter> capacity,
             BooleanSupplier isOpen,
             Runnable counted) {
         this.store = store;
-        this.scheduler = scheduler;
+        this.scheduler = ports.scheduler();
+        this.clock = ports.clock();
         this.capacity = capacity;
         this.isOpen = isOpen;
         this.counted = counted;
@@ -43,7 +47,7 @@ public final class QuotaKeeper {
     public void set(List<Quota> quotas) {
         List<PrefixCounter> counters =
                 store.countPrefixes(quotas.stream().map(Quota::prefix).toList());
-        inForce = new Quotas(List.copyOf(quotas), counters, capacity);
+        inForce = new Quotas(List.copyOf(quotas), counters, capacity, clock::nanoTime);
         if (!isCounting && !counters.stream().allMatch(PrefixCounter::isComplete)) {
             isCounting = true;
             countSoon();

@@ -2,22 +2,39 @@ package io.kvorum.storage.quota;
 
 import io.kvorum.storage.table.PrefixCounter;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** The quotas in force on a node, with their live counters. Thread-safe. */
 public final class Quotas {
-    public static final Quotas NONE = new Quotas(List.of(), List.of(), counter -> 0);
+    public static final Quotas NONE = new Quotas(List.of(), List.of(), counter -> 0, () -> 0);
+
+    /** Longer than an early purge takes by default, so that a client which waits for one need not keep trying. */
+    private static final long REFUSAL_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final List<Quota> quotas;
     private final List<PrefixCounter> counters;
     private final ToLongFunction<PrefixCounter> capacity;
+    private final LongSupplier nanoTime;
+    /** The last one of each quota, or null. */
+    private final AtomicReferenceArray<Refusal> refusals;
+
+    private record Refusal(long bytes, long nanos) {}
 
     /** @param counters one for each quota, in the same order */
-    Quotas(List<Quota> quotas, List<PrefixCounter> counters, ToLongFunction<PrefixCounter> capacity) {
+    Quotas(
+            List<Quota> quotas,
+            List<PrefixCounter> counters,
+            ToLongFunction<PrefixCounter> capacity,
+            LongSupplier nanoTime) {
         this.quotas = quotas;
         this.counters = counters;
         this.capacity = capacity;
+        this.nanoTime = nanoTime;
+        this.refusals = new AtomicReferenceArray<>(quotas.size());
     }
 
     public boolean isEmpty() {
@@ -37,6 +54,13 @@ public final class Quotas {
         return null;
     }
 
+    /** Notes that a write was refused which needed so many bytes. One that exceeds the whole quota says nothing about its usage. */
+    public void refused(QuotaUsage exceeded, long bytes) {
+        if (bytes <= exceeded.limitBytes()) {
+            refusals.set(quotas.indexOf(exceeded.quota()), new Refusal(bytes, nanoTime.getAsLong()));
+        }
+    }
+
     public List<QuotaUsage> usage() {
         return IntStream.range(0, quotas.size()).mapToObj(this::usage).toList();
     }
@@ -47,6 +71,15 @@ public final class Quotas {
         PrefixCounter counter = counters.get(index);
         // Read before the bytes, so that a partial count is never shown as complete.
         boolean isCounting = !counter.isComplete();
-        return new QuotaUsage(quota, counter.bytes(), quota.limitBytes(capacity.applyAsLong(counter)), isCounting);
+        long used = counter.bytes();
+        long limit = quota.limitBytes(capacity.applyAsLong(counter));
+        return new QuotaUsage(quota, used, limit, isCounting, isFull(limit - used, refusals.get(index)));
+    }
+
+    private boolean isFull(long freeBytes, Refusal last) {
+        return freeBytes <= 0
+                || (last != null
+                        && last.bytes() > freeBytes
+                        && nanoTime.getAsLong() - last.nanos() < REFUSAL_MEMORY_NANOS);
     }
 }

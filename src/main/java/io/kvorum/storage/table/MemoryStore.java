@@ -293,10 +293,14 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     @Override
-    public String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action) {
+    public String ended(
+            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
         EndedRecords index = ended.get(kind);
         int from = cursor == null ? 0 : Integer.parseInt(cursor);
-        int next = index.next(table, from, untilMillis, packed -> action.test(new Held(packed.key(), packed)));
+        int next = index.next(table, from, untilMillis, packed -> {
+            String key = packed.key();
+            return !wanted.test(key) || action.test(new Held(key, packed));
+        });
         return next == KeyTable.PARTS ? null : Integer.toString(next);
     }
 

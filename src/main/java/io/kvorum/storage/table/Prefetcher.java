@@ -2,6 +2,7 @@ package io.kvorum.storage.table;
 
 import io.kvorum.request.Directory;
 import java.util.Collection;
+import java.util.function.Predicate;
 
 /**
  * Warms the cache on other threads, so that the {@link Store} call with the same arguments does not wait for the disk. A prefetch
@@ -26,7 +27,7 @@ public interface Prefetcher {
     }
 
     /** Before {@link Store#ended}. */
-    default void ended(Ended kind, String cursor, long untilMillis, Runnable then) {
+    default void ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
         then.run();
     }
 

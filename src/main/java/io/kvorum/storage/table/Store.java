@@ -76,10 +76,11 @@ public interface Store {
      *
      * @param cursor null at first, and then what the call before returned
      * @param untilMillis those that were so by then, in milliseconds since 1970
+     * @param wanted the keys to show
      * @param action says whether there is room for more; a few may come anyway
      * @return where to go on; null when that was all
      */
-    String ended(Ended kind, String cursor, long untilMillis, Predicate<StoredRecord> action);
+    String ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action);
 
     /**
      * Counts the records with these distinct prefixes from now on, and no others. Returns their counters in the same order. That of a new

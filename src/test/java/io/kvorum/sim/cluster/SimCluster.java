@@ -146,7 +146,15 @@ public final class SimCluster implements SimWire.WireSpy {
             if (cursor != null && !pagesAskedFor.add(cursor)) {
                 coverage.count("transfer page repeated");
             }
+        } else if (call.path().equals("/internal/purge") && isEarly(call.body().toString())) {
+            coverage.count("tombstones purged early");
         }
+    }
+
+    private boolean isEarly(String tombstones) {
+        // The last quarter allows for clocks that differ.
+        long due = new SimClock(time).wallMillis() - settings.keepSeconds() * 1_000L * 3 / 4;
+        return tombstones.lines().anyMatch(line -> new JsonObject(line).getLong("millis") > due);
     }
 
     public Tuning tuning() {

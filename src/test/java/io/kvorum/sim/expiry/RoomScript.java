@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 final class RoomScript {
     static final long SECOND = 1_000_000_000L;
     static final RequestOptions IF_ABSENT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
+    static final RequestOptions IF_PRESENT = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
 
     final SimCluster cluster;
     final SimNode a;

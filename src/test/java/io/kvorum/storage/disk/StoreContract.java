@@ -181,7 +181,8 @@ public final class StoreContract {
         List<String> shown = new ArrayList<>();
         String cursor = null;
         do {
-            cursor = store.ended(kind, cursor, now, record -> shown.add(record.key()) && random.nextBoolean());
+            cursor = store.ended(
+                    kind, cursor, now, key -> true, record -> shown.add(record.key()) && random.nextBoolean());
         } while (cursor != null);
         return shown.stream().sorted().toList();
     }

@@ -76,7 +76,7 @@ class QuotaCountersTest {
                     .filter(size -> size.getKey().startsWith(usage.quota().prefix()))
                     .mapToLong(Map.Entry::getValue)
                     .sum();
-            assertThat(usage).isEqualTo(new QuotaUsage(usage.quota(), recount, 1, false));
+            assertThat(usage).isEqualTo(new QuotaUsage(usage.quota(), recount, 1, false, recount > 0));
         }
     }
 

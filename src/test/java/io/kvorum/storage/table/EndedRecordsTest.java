@@ -25,7 +25,7 @@ class EndedRecordsTest {
         shown = 0;
         String from = null;
         do {
-            from = of.ended(Ended.RECORDS, from, untilMillis, record -> {
+            from = of.ended(Ended.RECORDS, from, untilMillis, key -> true, record -> {
                 shown++;
                 return keys.add(record.key());
             });
