@@ -26,6 +26,7 @@ final class Answers {
     private final Vertx vertx;
     private final int port;
     private final Set<String> lines = new TreeSet<>();
+    private long nowMillis;
 
     Answers(Vertx vertx, int port) {
         this.vertx = vertx;
@@ -36,9 +37,14 @@ final class Answers {
         return lines;
     }
 
+    /** Sets the time that is sent in place of {@code NOW} in a target, so that the list is the same in every run. */
+    void setNow(long millis) {
+        nowMillis = millis;
+    }
+
     /** @param request method and target; what follows after a further space only tells it from others in the list */
     RawHttp.Answer http(String request, String type, String body, String... more) {
-        String[] words = request.split(" ", 3);
+        String[] words = request.replace("NOW", Long.toString(nowMillis)).split(" ", 3);
         List<String> headers = new ArrayList<>(List.of(more));
         headers.addAll(List.of("Content-Type", type, "Accept", type.equals(LINES) ? LINES : "*/*"));
         byte[] bytes = body.isEmpty() ? null : body.getBytes(UTF_8);

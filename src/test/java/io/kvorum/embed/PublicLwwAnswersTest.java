@@ -33,7 +33,7 @@ class PublicLwwAnswersTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        nodes = new TestNodes(directory).with("node.zone=eu-1");
+        nodes = new TestNodes(directory).with("node.zone=eu-1", "storage.quotas=quota/=1KiB");
         nodes.start(1);
         Awaitility.await()
                 .until(() -> Http.put(nodes.url("node1", "/kv/first"), "one", "If-None-Match", "*")
@@ -45,6 +45,9 @@ class PublicLwwAnswersTest {
         Awaitility.await().until(() -> Http.get(nodes.url("node1", "/cluster/status"))
                 .body()
                 .matches("(?s).*\"diskUsedBytes\":\\d.*\"ready\".*"));
+        Awaitility.await()
+                .until(() ->
+                        Http.get(nodes.url("node1", "/cluster/quotas")).body().contains("\"counting\":false"));
     }
 
     @AfterAll
@@ -59,6 +62,8 @@ class PublicLwwAnswersTest {
         askForBatches();
         askWithConditions();
         askForCounters();
+        askWithIds();
+        askAboutQuotas();
         askAboutTheCluster();
         asked.http("GET /cluster/nodes", JSON, "");
         asked.http("GET /cluster/status", JSON, "");
@@ -80,6 +85,7 @@ class PublicLwwAnswersTest {
     private void askForLists() {
         asked.http("GET /kv?prefix=a&limit=2", JSON, "");
         asked.http("GET /kv?prefix=a&after=a1&values=true&r=all", JSON, "");
+        asked.http("GET /kv?prefix=a&from=a2", JSON, "");
         asked.http("GET /kv?prefix=a&count=true", JSON, "");
         asked.http("GET /kv?prefix=a&delimiter=1&partial=true", JSON, "");
         asked.http("GET /kv?prefix=a&delimiter=1 in lines", LINES, "");
@@ -106,6 +112,21 @@ class PublicLwwAnswersTest {
         asked.http("POST /kv of a take", JSON, "[{\"op\":\"delete\",\"key\":\"n\",\"take\":true}]");
     }
 
+    private void askWithIds() {
+        asked.setNow(Long.parseLong(asked.http("GET /kv/i", JSON, "").header("X-Kvorum-Time")));
+        asked.http("PATCH /kv/i?add=1&id=NOW-a&first=true", JSON, "");
+        asked.http("PATCH /kv/i?add=1&id=NOW-a", JSON, "");
+        asked.http("PATCH /kv/i?add=2&id=NOW-a", JSON, "");
+        asked.http("PATCH /kv/i?add=1&id=1763846033123-b", JSON, "");
+        asked.http("PUT /kv/j?id=1763846033123-c&first=true&window=1763846033123-1763846033223", JSON, VALUE);
+        asked.http("DELETE /kv/i?take=true&id=NOW-d&done=1763846033123", JSON, "");
+    }
+
+    private void askAboutQuotas() {
+        asked.http("PUT /kv/quota/q", "text/plain", "x".repeat(2048));
+        asked.http("GET /cluster/quotas", JSON, "");
+    }
+
     private void askAboutTheCluster() {
         asked.http("GET /cluster/layout", JSON, "");
         asked.http("POST /cluster/layout", JSON, "{\"zones\":true,\"dryRun\":true}");
@@ -126,6 +147,14 @@ class PublicLwwAnswersTest {
         asked.http("DELETE /kv/c if unchanged", JSON, "", "If-Match", etag);
         asked.http("PATCH /kv/c?ttl=1h if present", JSON, "", "If-Match", "*");
         asked.http("DELETE /kv/c if present", JSON, "", "If-Match", "*");
+    }
+
+    @Test
+    void every_series_of_a_quota_in_the_release_is_among_the_metrics() {
+        List<String> all =
+                Answers.series(Http.get(nodes.url("node1", "/metrics")).body());
+        PublicList.mustBeAmong(
+                all.stream().filter(series -> series.contains("quota")).toList(), "metrics-quotas");
     }
 
     @Test
