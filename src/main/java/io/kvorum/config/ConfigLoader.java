@@ -51,6 +51,7 @@ public final class ConfigLoader {
 
     private final Settings settings;
     private final List<ConfigError> errors = new ArrayList<>();
+    private final List<LoadedConfig.Overridden> overridden = new ArrayList<>();
 
     private ConfigLoader(Settings base) {
         this.settings = base;
@@ -67,12 +68,16 @@ public final class ConfigLoader {
      * @throws ConfigException when anything is wrong in any layer; it carries all errors
      */
     public static KvorumConfig load(Optional<Path> file, Map<String, String> environment, Map<String, String> flags) {
+        return loadLayers(file, environment, flags).config();
+    }
+
+    static LoadedConfig loadLayers(Optional<Path> file, Map<String, String> environment, Map<String, String> flags) {
         Libraries.requireForNode();
         ConfigLoader loader = new ConfigLoader(new Settings());
         file.ifPresent(loader::readFile);
         loader.readEnvironment(environment);
         loader.readFlags(flags);
-        return loader.finish();
+        return new LoadedConfig(loader.finish(), loader.overridden);
     }
 
     /**
@@ -260,9 +265,18 @@ public final class ConfigLoader {
             field.type().check(value, complaint);
         }
         if (errors.size() == before) {
+            noteOverridden(field, value, source);
             settings.put(field, value, source);
         } else {
             settings.putBad(field, source);
+        }
+    }
+
+    private <T> void noteOverridden(ConfigField<T> field, T value, Settings.Source winner) {
+        if (settings.isGood(field) && !settings.holds(field, value)) {
+            String path = field.path();
+            String lost = String.valueOf(field.type().toJson(settings.get(field)));
+            overridden.add(new LoadedConfig.Overridden(path, lost, settings.source(field, path), winner.at(path)));
         }
     }
 }

@@ -18,6 +18,7 @@ final class ConfigWarnings {
         warnings.addAll(ofReplicas(config.quorum(), config.cluster()));
         timeouts(config.quorum(), warnings);
         durability(config.wal(), warnings);
+        warnings.addAll(IgnoredSettings.of(config));
         return List.copyOf(warnings);
     }
 
@@ -35,10 +36,6 @@ final class ConfigWarnings {
         if (!config.access().required()) {
             warnings.add("access.required is false: anonymous requests can still read and change everything. Remove"
                     + " the setting once the metric kvorum_access_anonymous_total stops growing.");
-        }
-        if (!config.tls().isOn() && config.tls().certificateFile() != null) {
-            warnings.add("tls.certificateFile is set, but tls.mode is off: nothing is encrypted. Set tls.mode to"
-                    + " \"optional\" or \"required\".");
         }
     }
 

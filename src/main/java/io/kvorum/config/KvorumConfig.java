@@ -196,7 +196,7 @@ public record KvorumConfig(
         return TombstonesConfig.underWayMillis(quorum.maxTimeoutMs(), clock.maxSkewMs());
     }
 
-    /** Sentences on what is legal but risky, for the log at start; unmodifiable, empty when all is well. */
+    /** Sentences on what is legal but risky or has no effect, for the log at start; unmodifiable, empty when all is well. */
     public List<String> warnings() {
         return ConfigWarnings.of(this);
     }

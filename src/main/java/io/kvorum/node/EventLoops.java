@@ -10,12 +10,16 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The event loops of a node, and which verticle runs on which. The home loop has the store, the members and all rounds. Each front loop
  * has an HTTP server and a coordinator of plain requests. Placement is a matter of speed only: every verticle is right on any loop.
  */
 public final class EventLoops {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+
     /** With fewer, a hop between threads costs more than another loop adds. */
     private static final int LEAST_FRONT_LOOPS = 2;
 
@@ -38,6 +42,13 @@ public final class EventLoops {
         this.count = count;
         group.forEach(pool::add);
         this.home = count == 1 ? 0 : pool.indexOf(group.next());
+        if (count > pool.size()) {
+            LOG.warn(
+                    "node.eventLoops is {}, but the node can use only the {} of its Vert.x instance. Raise"
+                            + " eventLoopPoolSize in VertxOptions",
+                    count,
+                    pool.size());
+        }
     }
 
     /** For a node that has a process of its own. Half of the processors are left to the kernel, the disk, the log and the collector. */

@@ -6,6 +6,7 @@ import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.HttpConfig;
+import io.kvorum.config.IgnoredSettings;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.health.HealthSource;
@@ -30,6 +31,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.runtime.FileDisk;
 import io.kvorum.runtime.FileWatch;
+import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.RocksTables;
@@ -148,13 +150,14 @@ public final class Node {
     }
 
     /**
-     * Starts a node.
+     * Starts a node inside an application.
      *
      * @param salvage whether damaged files are set aside and all that is good in them is kept, instead of refusing to
      *     start
      * @return completes when the node serves requests; fails, with everything stopped again, when it cannot
      */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage) {
+        IgnoredSettings.whenEmbedded(config).forEach(LOG::warn);
         return start(
                 vertx, config, salvage, Objects.requireNonNullElse(config.node().eventLoops(), 1));
     }
@@ -207,6 +210,7 @@ public final class Node {
         Path home = Path.of(System.getProperty("user.home"));
         Path directory =
                 NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
+        NodeOptions.cappedLimits(config, MachineMemory.heapBytes()).forEach(LOG::warn);
         StorageSettings storage = NodeOptions.storage(config, salvage);
         if (NodeOptions.hasSurplusHeap(config)) {
             trimTimer = MemoryTrimmer.start(vertx);

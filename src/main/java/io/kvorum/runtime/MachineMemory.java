@@ -20,10 +20,10 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
     public static final MachineMemory NONE = new MachineMemory(0, false);
 
     /** Set by jvm.options to the percentage that it gives to the heap. */
-    private static final String HEAP_PERCENT = "kvorum.offHeapAtHeapPercent";
+    static final String HEAP_PERCENT = "kvorum.offHeapAtHeapPercent";
 
     /** All that the process may take, written like the size of -Xmx. */
-    private static final String GRANTED = "kvorum.memory";
+    static final String GRANTED = "kvorum.memory";
 
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,7})([mMgG])");
     /** Less than in jvm.options: the collector's tables for too large a heap take memory too, and its young generation lies apart. */
@@ -48,13 +48,23 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         if (granted == null) {
             return CONTAINER_BYTES;
         }
+        long bytes = parse(granted)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "-D" + GRANTED + " must be a size like 1536m or 4g, got \"" + granted + "\""));
+        return Math.min(CONTAINER_BYTES, bytes);
+    }
+
+    /** The bytes of a value of -Dkvorum.memory; empty if it is not a size. */
+    static Optional<Long> parse(String granted) {
         Matcher size = SIZE.matcher(granted);
-        if (!size.matches()) {
-            throw new IllegalArgumentException(
-                    "-D" + GRANTED + " must be a size like 1536m or 4g, got \"" + granted + "\"");
-        }
-        return Math.min(
-                CONTAINER_BYTES, Long.parseLong(size.group(1)) << (size.group(2).equalsIgnoreCase("g") ? 30 : 20));
+        return size.matches()
+                ? Optional.of(Long.parseLong(size.group(1)) << (size.group(2).equalsIgnoreCase("g") ? 30 : 20))
+                : Optional.empty();
+    }
+
+    /** The memory of the container or machine, whatever the operator has granted. */
+    static long availableBytes() {
+        return Math.min(CONTAINER_BYTES, KERNEL.installedBytes());
     }
 
     /**
@@ -111,7 +121,7 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         return flag(name).map(flag -> Long.parseLong(flag.getValue())).filter(bytes -> bytes > 0);
     }
 
-    private static Optional<VMOption> flag(String name) {
+    static Optional<VMOption> flag(String name) {
         try {
             return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
                     .map(flags -> flags.getVMOption(name));

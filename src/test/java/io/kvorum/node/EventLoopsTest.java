@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Configs;
+import io.kvorum.testing.LoggedLines;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -132,5 +133,15 @@ class EventLoopsTest {
 
         assertThat(refusal).hasMessageContaining("Cannot listen on");
         assertThat(await(start("node3", 0)).port()).isNotEqualTo(first.port());
+    }
+
+    @Test
+    void more_loops_than_vertx_has_are_reported() {
+        try (LoggedLines lines = LoggedLines.of(EventLoops.class.getName())) {
+            assertThat(new EventLoops(vertx, 3).count()).isEqualTo(3);
+            assertThat(new EventLoops(vertx, 4).count()).isEqualTo(4);
+
+            assertThat(lines.all()).singleElement().asString().contains("node.eventLoops is 4", "only the 3");
+        }
     }
 }

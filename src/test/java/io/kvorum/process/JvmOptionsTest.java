@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cli.Main;
 import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.testing.Java;
@@ -104,6 +105,29 @@ class JvmOptionsTest {
                 .toList();
 
         assertThat(Integer.parseInt(lines.get(lines.size() - 1))).isBetween(leastMib, mostMib);
+    }
+
+    @Test
+    void a_node_reports_the_flags_that_the_file_overrides_or_hides_and_none_of_its_own() throws IOException {
+        ProcessBuilder check = new ProcessBuilder(
+                        Java.executable(),
+                        "@deploy/jvm.options",
+                        "-XX:InitialRAMPercentage=2",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "server",
+                        "--check-config")
+                .redirectErrorStream(true);
+        check.environment().clear();
+        check.environment().put("JDK_JAVA_OPTIONS", "-XX:MaxRAMPercentage=30 -XX:MaxRam=1g -Xss1m");
+
+        String output = new String(check.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(output.lines().filter(line -> line.startsWith("kvorum: warning")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("-XX:MaxRAMPercentage=30 has no effect"),
+                        line -> assertThat(line).contains("-XX:MaxRam=1g has no effect"));
     }
 
     static final class PrintTrimmedHeap {

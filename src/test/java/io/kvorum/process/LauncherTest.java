@@ -125,6 +125,22 @@ class LauncherTest {
     }
 
     @Test
+    void a_server_with_another_collector_goes_without_that_of_jvm_options() throws Exception {
+        environment.put("KVORUM_JAVA_OPTS", "-XX:+UseZGC");
+
+        assertThat(run("server").lines()).contains("-XX:-UseG1GC", "-XX:+UseZGC");
+    }
+
+    @Test
+    void no_default_overrides_a_flag_that_the_jvm_reads_first() throws Exception {
+        environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4 -XX:+UsePerfData -Xshare:off");
+
+        assertThat(run("version").lines())
+                .contains("-XX:CompileThresholdScaling=8", "-Xshare:off")
+                .doesNotContain("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto");
+    }
+
+    @Test
     void an_archive_is_made_once_for_each_jar_and_java_and_only_the_newest_are_kept() throws Exception {
         Path first = run("version").archive();
         assertThat(first).exists().hasParent(directory.resolve("home/.cache/kvorum"));

@@ -5,15 +5,16 @@ import io.kvorum.client.RawClient;
 import io.kvorum.config.Address;
 import io.kvorum.config.ConfigError;
 import io.kvorum.config.ConfigException;
-import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.LoadedConfig;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.node.EventLoops;
 import io.kvorum.node.Node;
 import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.HeapGuard;
+import io.kvorum.runtime.JvmWarnings;
 import io.kvorum.runtime.MachineMemory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -25,6 +26,7 @@ import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,10 +50,10 @@ public final class NodeLauncher implements ServerLauncher {
      */
     @Override
     public int run(ServerArgs args) {
-        KvorumConfig config;
+        LoadedConfig loaded;
         try {
-            config = load(args);
-            requirePort(config);
+            loaded = load(args);
+            requirePort(loaded.config());
         } catch (ConfigException e) {
             e.errors().forEach(error -> err.println("kvorum: " + error));
             err.println("kvorum: the configuration has " + e.errors().size()
@@ -59,8 +61,12 @@ public final class NodeLauncher implements ServerLauncher {
             err.flush();
             return Exit.USAGE;
         }
+        KvorumConfig config = loaded.config();
+        List<String> jvmWarnings = JvmWarnings.ofThisJvm(args.env());
         if (args.checkConfig()) {
-            config.warnings().forEach(warning -> err.println("kvorum: warning: " + warning));
+            loaded.overridden().forEach(value -> err.println("kvorum: note: " + value));
+            Stream.concat(config.warnings().stream(), jvmWarnings.stream())
+                    .forEach(warning -> err.println("kvorum: warning: " + warning));
             err.flush();
             out.println("The configuration is valid.");
             out.flush();
@@ -72,13 +78,25 @@ public final class NodeLauncher implements ServerLauncher {
         }
         // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
         LOG.info("Effective configuration: {}", new JacksonCodec().toString(config.toJson()));
-        int status = runNode(config, args);
+        // No warning, because the layers are there to override each other.
+        loaded.overridden().forEach(value -> LOG.info("{}", value));
+        jvmWarnings.forEach(LOG::warn);
+        int status = runNode(loaded, args);
         Logging.flush();
         return status;
     }
 
-    private static KvorumConfig load(ServerArgs args) {
-        return ConfigLoader.load(args.conf(), args.env(), args.flags());
+    private static LoadedConfig load(ServerArgs args) {
+        return LoadedConfig.of(args.conf(), args.env(), args.flags());
+    }
+
+    /** Reads the changed file. Whoever has just edited a value expects it to apply, so one that is overridden gets a warning. */
+    static KvorumConfig reload(ServerArgs args, LoadedConfig atStart) {
+        LoadedConfig now = load(args);
+        now.overridden().stream()
+                .filter(value -> atStart.overridden().stream().noneMatch(value::hasValueOf))
+                .forEach(value -> LOG.warn("{}", value));
+        return now.config();
     }
 
     /** An application has the event bus; a process of its own could be asked nothing. */
@@ -116,7 +134,8 @@ public final class NodeLauncher implements ServerLauncher {
         return vertx;
     }
 
-    private static int runNode(KvorumConfig config, ServerArgs args) {
+    private static int runNode(LoadedConfig loaded, ServerArgs args) {
+        KvorumConfig config = loaded.config();
         long heapBytes;
         try {
             heapBytes = MachineMemory.heapBytes();
@@ -137,8 +156,9 @@ public final class NodeLauncher implements ServerLauncher {
             return Exit.ERROR;
         }
         HeapGuard.start(vertx);
-        ConfigFile file =
-                args.conf().map(path -> new ConfigFile(path, () -> load(args))).orElse(null);
+        ConfigFile file = args.conf()
+                .map(path -> new ConfigFile(path, () -> reload(args, loaded)))
+                .orElse(null);
         Node.start(vertx, config, args.salvage(), eventLoops, NodeTimers.DEFAULT, file)
                 .onSuccess(node -> {
                     run.started(node);

@@ -2,7 +2,9 @@ package io.kvorum.node.settings;
 
 import io.kvorum.cluster.Backoff;
 import io.kvorum.config.BuildVersion;
+import io.kvorum.config.ConfigFields;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.LimitsConfig;
 import io.kvorum.config.StorageConfig;
 import io.kvorum.config.TlsMode;
 import io.kvorum.peer.Dialer;
@@ -34,6 +36,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -220,6 +224,29 @@ public final class NodeOptions {
     /** What the views of watches may take. */
     public static long watchBytes(KvorumConfig config) {
         return Math.min(config.limits().watchBytes(), MachineMemory.heapBytes() / WATCH_PART_OF_HEAP);
+    }
+
+    /** A sentence for each limit that the operator has set above its cap. The defaults may exceed their caps, and mean "as much as fits". */
+    public static List<String> cappedLimits(KvorumConfig config, long heap) {
+        LimitsConfig limits = config.limits();
+        List<String> warnings = new ArrayList<>();
+        long watchBytes = heap / WATCH_PART_OF_HEAP;
+        if (limits.watchBytes() > watchBytes && isSet("limits.watchBytes", limits.watchBytes())) {
+            warnings.add("limits.watchBytes is " + limits.watchBytes() + ", but watches may use only " + watchBytes
+                    + " bytes, a sixteenth of the heap. Lower the setting, or increase the heap.");
+        }
+        int followers = limits.connections() - limits.connections() / 4;
+        if (config.http().listens()
+                && limits.followers() > followers
+                && isSet("limits.followers", limits.followers())) {
+            warnings.add("limits.followers is " + limits.followers() + ", but only " + followers
+                    + " can connect over HTTP, 75% of limits.connections. Increase limits.connections.");
+        }
+        return warnings;
+    }
+
+    private static boolean isSet(String path, long value) {
+        return !ConfigFields.find(path).orElseThrow().defaultText().equals(Long.toString(value));
     }
 
     static MemorySettings memory(long heap, MachineMemory machine) {

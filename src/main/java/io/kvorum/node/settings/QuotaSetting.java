@@ -3,13 +3,17 @@ package io.kvorum.node.settings;
 import io.kvorum.access.Audit;
 import io.kvorum.config.ConfigError;
 import io.kvorum.config.ConfigException;
+import io.kvorum.config.ConfigField;
+import io.kvorum.config.ConfigFields;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.NamedFile;
 import io.kvorum.storage.quota.Quota;
+import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -46,7 +50,7 @@ public final class QuotaSetting {
 
     private synchronized void take(KvorumConfig config) {
         JsonObject settings = config.toJson();
-        Object quotas = removeQuotas(settings);
+        Object quotas = settings.getJsonObject("storage").getValue("quotas");
         if (!config.storage().quotas().equals(current)) {
             current = config.storage().quotas();
             listener.accept(current);
@@ -56,15 +60,20 @@ public final class QuotaSetting {
             }
         }
         JsonObject inForce = atStart.toJson();
-        removeQuotas(inForce);
-        if (!settings.equals(inForce)) {
+        List<String> waiting = ConfigFields.all().stream()
+                .filter(field -> !Objects.equals(valueOf(field, settings), valueOf(field, inForce)))
+                .map(ConfigField::path)
+                .filter(path -> !path.equals("storage.quotas"))
+                .toList();
+        if (!waiting.isEmpty()) {
             LOG.warn(
-                    "The configuration file has changed. Changes to settings other than storage.quotas need a restart to take effect");
+                    "The configuration file has changed, but changes to {} need a restart to take effect",
+                    ListFormat.format(waiting));
         }
     }
 
-    private static Object removeQuotas(JsonObject settings) {
-        return settings.getJsonObject("storage").remove("quotas");
+    private static Object valueOf(ConfigField<?> field, JsonObject settings) {
+        return (field.section().isEmpty() ? settings : settings.getJsonObject(field.section())).getValue(field.name());
     }
 
     /** Gives the listener the quotas now, and after each change. It must not block. */

@@ -6,14 +6,19 @@ import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.QuorumConfig;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.ring.Placement;
 import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Brings the state files in line with the cluster that a starting node has found. */
 public final class StartingFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(StartingFiles.class);
+
     private StartingFiles() {}
 
     /**
@@ -42,6 +47,14 @@ public final class StartingFiles {
         QuorumSpec quorum = config.quorum().spec().withN(n(config, start, before, mayChange));
         Placement placement = new Placement(quorum.n(), config.cluster().vnodes());
         keepPlacement(directory, placement, mayChange);
+        // ClusterMoves reports the values that a move has set.
+        if (start.topology().layout().quorum() == null && overridesGiven(quorum, config.quorum())) {
+            LOG.warn(
+                    "The configured quorum settings ({}) do not fit the cluster's current N, so this node uses {}."
+                            + " To change N, run \"kvorum cluster set\"",
+                    config.quorum().spec().text(),
+                    quorum.text());
+        }
         return new StartingState(
                 start.topology(),
                 settled,
@@ -54,6 +67,14 @@ public final class StartingFiles {
                 check.wasAlwaysAlone(settled),
                 check.forgotStarts(),
                 List.copyOf(directory.setAside()));
+    }
+
+    /** A W or R that is the majority of the configured N counts as the default, and follows the cluster's N. */
+    private static boolean overridesGiven(QuorumSpec used, QuorumConfig own) {
+        int majority = own.spec().majority();
+        return (own.isNGiven() && used.n() != own.n())
+                || (own.w() != majority && used.w() != own.w())
+                || (own.r() != majority && used.r() != own.r());
     }
 
     /** A joining node drops all its records, and its own voter lists would be rivals of the cluster's. */

@@ -3,8 +3,10 @@ package io.kvorum.node.state;
 import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.config.ClusterConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.text.ListFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +42,12 @@ final class StartingTopology {
                 LOG.info(
                         "Peer {} is listed in cluster.peers but is not a member yet. It will be added when it starts and asks to join",
                         member);
+            } else if (!topology.isNode(member.id())) {
+                LOG.info("Ignoring the configured peer {} because it has left the cluster", member);
             }
+        }
+        if (topology.isNode(self.id())) {
+            reportStoredMembers(topology, config.cluster(), configured);
         }
         if (!topology.isNode(self.id())) {
             LOG.warn(
@@ -49,6 +56,25 @@ final class StartingTopology {
                     self.id());
         }
         return topology;
+    }
+
+    /** No warnings, because both settings should stay: a node needs them again after losing its disk. */
+    private static void reportStoredMembers(Topology topology, ClusterConfig cluster, List<Member> configured) {
+        List<String> unlisted = topology.memberIds().stream()
+                .filter(id ->
+                        configured.stream().noneMatch(member -> member.id().equals(id)))
+                .toList();
+        if (cluster.join() != null && topology.nodes().size() > 1) {
+            LOG.info(
+                    "This node already belongs to a cluster (members: {}), so cluster.join cannot move it to another."
+                            + " That takes an empty data directory",
+                    String.join(", ", topology.memberIds()));
+        } else if (!unlisted.isEmpty()) {
+            LOG.info(
+                    "The stored member list overrides cluster.peers, which omits {}. To remove a member, run"
+                            + " \"kvorum cluster leave\"",
+                    ListFormat.format(unlisted));
+        }
     }
 
     private static List<Member> configured(KvorumConfig config, String address) {

@@ -2,13 +2,19 @@ package io.kvorum.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.config.LoadedConfig;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.testing.LoggedLines;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeLauncherTest {
     private final StringWriter out = new StringWriter();
@@ -28,5 +34,28 @@ class NodeLauncherTest {
                 .contains("the node was not started");
         assertThat(check("0")).isEqualTo(Exit.OK);
         assertThat(out.toString()).contains("The configuration is valid");
+    }
+
+    @Test
+    void a_value_that_a_variable_overrides_is_noted_at_first_and_warned_of_when_edited(@TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("node.json"), "{\"storage\": {\"quotas\": {\"a\": 1}}}");
+        Map<String, String> variables = Map.of("KVORUM_STORAGE_QUOTAS", "a=5");
+        ServerArgs args = new ServerArgs(Optional.of(file), new TreeMap<>(), false, true, false, variables);
+        LoadedConfig atStart = LoadedConfig.of(args.conf(), variables, Map.of());
+
+        new NodeLauncher(new PrintWriter(out), new PrintWriter(err)).run(args);
+
+        assertThat(err.toString())
+                .contains("note: Ignoring storage.quotas=", "node.json:1:", "KVORUM_STORAGE_QUOTAS overrides it");
+        try (LoggedLines lines = LoggedLines.of(NodeLauncher.class.getName())) {
+            Files.writeString(file, "\n" + Files.readString(file));
+            NodeLauncher.reload(args, atStart);
+            assertThat(lines.all()).isEmpty();
+
+            Files.writeString(file, "{\"storage\": {\"quotas\": {\"a\": 2}}}");
+            assertThat(NodeLauncher.reload(args, atStart)).isEqualTo(atStart.config());
+            assertThat(lines.all()).singleElement().asString().contains("KVORUM_STORAGE_QUOTAS overrides it");
+        }
     }
 }

@@ -6,6 +6,8 @@ import io.kvorum.config.StorageConfig;
 import io.kvorum.runtime.MachineMemory;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.testing.Configs;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +58,19 @@ class NodeOptionsTest {
         long bytes = NodeOptions.tableBytes(new StorageConfig(engine, cacheBytes), heapMib << 20, machine);
 
         assertThat(bytes >> 20).isEqualTo(tableMib);
+    }
+
+    @Test
+    void a_limit_above_its_cap_is_reported_unless_it_is_the_default() {
+        long heap = 64 << 20;
+
+        assertThat(NodeOptions.cappedLimits(Configs.of("limits.connections=100"), heap))
+                .isEmpty();
+        assertThat(NodeOptions.cappedLimits(Configs.of("limits.watchBytes=4194304", "limits.followers=10"), heap))
+                .isEmpty();
+        assertThat(NodeOptions.cappedLimits(Configs.of("limits.watchBytes=4194305", "limits.followers=15001"), heap))
+                .satisfiesExactly(
+                        warning -> assertThat(warning).contains("limits.watchBytes", "only 4194304"),
+                        warning -> assertThat(warning).contains("limits.followers", "only 15000"));
     }
 }

@@ -67,7 +67,7 @@ class QuotaSettingTest {
             TestAccounts.write(path, "{\"repair\": \"blocking\"}");
             files.look();
             assertThat(files.stale()).isZero();
-            assertThat(lines.all()).anyMatch(line -> line.contains("need a restart"));
+            assertThat(lines.all()).anyMatch(line -> line.contains("changes to repair need a restart"));
         }
         assertThat(heard).containsExactly(List.of(new Quota("a", 1, false)), List.of());
     }

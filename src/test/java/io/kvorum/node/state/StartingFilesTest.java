@@ -25,6 +25,7 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Rings;
 import java.io.IOException;
@@ -100,5 +101,16 @@ class StartingFilesTest {
         assertThatThrownBy(() -> start(JOINING, 1))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("the data directory of", "already contains keys");
+    }
+
+    @Test
+    void quorum_settings_that_give_way_to_the_n_of_the_cluster_are_reported() throws IOException {
+        try (LoggedLines lines = LoggedLines.of(StartingFiles.class.getName())) {
+            start(founded("ab"), 5);
+            assertThat(lines.all()).isEmpty();
+
+            start(founded("ab"), 2, "quorum.w=3");
+            assertThat(lines.all()).singleElement().asString().contains("(n=3,w=3,r=2)", "uses n=2,w=2,r=2");
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ManualClock;
 import java.io.IOException;
 import java.util.List;
@@ -55,5 +56,21 @@ class StartingTopologyTest {
     @Test
     void a_node_is_where_it_says_itself_whoever_is_listed_there() throws IOException {
         assertThat(started(KNOWN, "b:1", new Member("node3", "c:1"))).contains(new Member("node1", "b:1"));
+    }
+
+    @Test
+    void peers_that_the_stored_list_overrides_are_reported() throws IOException {
+        Member[] peers = {new Member("node2", "b:1"), new Member("node3", "c:1")};
+        try (LoggedLines lines = LoggedLines.of(StartingTopology.class.getName())) {
+            started(KNOWN, "a:1", peers);
+            assertThat(lines.all()).isEmpty();
+
+            started(KNOWN, "a:1", peers[0]);
+            started(KNOWN.leave("node3"), "a:1", peers);
+            assertThat(lines.all())
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("cluster.peers, which omits node3"),
+                            line -> assertThat(line).contains("node3", "has left the cluster"));
+        }
     }
 }

@@ -124,7 +124,7 @@ public final class KvorumNode implements AutoCloseable {
 
     private static KvorumNode launch(KvorumConfig config, boolean temporary) {
         String id = config.node().id();
-        Vertx vertx = newVertx();
+        Vertx vertx = newVertx(Objects.requireNonNullElse(config.node().eventLoops(), 1));
         try {
             Node node = await(Node.start(vertx, config, false), "Node " + id + " did not start");
             KvorumNode started = new KvorumNode(vertx, node, config, temporary);
@@ -136,11 +136,11 @@ public final class KvorumNode implements AutoCloseable {
         }
     }
 
-    private static Vertx newVertx() {
+    private static Vertx newVertx(int eventLoops) {
         return Vertx.builder()
                 .withTransport(Transport.NIO)
                 .with(new VertxOptions()
-                        .setEventLoopPoolSize(1)
+                        .setEventLoopPoolSize(eventLoops)
                         // With these Vert.x would make a cache directory, and add a shutdown hook to delete it.
                         .setFileSystemOptions(new FileSystemOptions()
                                 .setFileCachingEnabled(false)
