@@ -5,14 +5,17 @@ import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -45,6 +48,9 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         /** Final once the item is not pending. Null for an item that is left for the next part. */
         private BatchOutcome outcome;
 
+        /** What it was last told. */
+        private Turn turn = Turn.GO;
+
         Item(BatchRequest request, WriteIds ids) {
             this.request = request;
             this.state = new CallState(request.request(), ids);
@@ -60,11 +66,18 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     /** @param ids null if writes get none */
     BatchPayload(List<BatchRequest> requests, WriteIds ids) {
         this.ids = ids;
-        requests.forEach(request -> items.add(new Item(request, ids)));
+        synchronized (lock()) {
+            requests.forEach(request -> items.add(new Item(request, ids)));
+        }
         this.pending = new ArrayList<>(items);
         this.write = requests.stream().anyMatch(BatchRequest::isWrite);
         this.extraMillis = requests.stream().mapToLong(BatchRequest::valueBytes).sum() / BYTES_PER_MILLI
                 + (long) MILLIS_PER_ITEM * requests.size();
+    }
+
+    /** If the items of two batches began or took their turns in between each other, each batch could wait for the other. */
+    private Object lock() {
+        return ids != null ? ids : this;
     }
 
     private static HttpCall<List<JsonObject>> head(boolean write) {
@@ -76,7 +89,8 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         if (!hasItemResults) {
             return Future.failedFuture(failure);
         }
-        pending.forEach(item -> item.giveUp(item.outcome.failure()));
+        pending.forEach(
+                item -> item.giveUp(item.outcome != null ? item.outcome.failure() : (KvClientException) failure));
         return Future.succeededFuture(outcomes());
     }
 
@@ -120,8 +134,41 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     }
 
     @Override
+    public Turn takeTurn(boolean awaitsLatest) {
+        synchronized (lock()) {
+            List<Turn> turns = pending.stream().map(item -> item.state.turn()).toList();
+            if (turns.contains(Turn.WAIT) || (awaitsLatest && turns.contains(Turn.OVERTAKEN))) {
+                return Turn.WAIT;
+            }
+            pending.forEach(item -> item.turn = item.state.takeTurn());
+            return turns.contains(Turn.GO) ? Turn.GO : Turn.REPLACED;
+        }
+    }
+
+    @Override
+    public List<BatchOutcome> resultWithoutResponse() {
+        endUnrepeated();
+        return outcomes();
+    }
+
+    /** They stay pending until now, because the response to the latest attempt has a result for each of them. */
+    private void endUnrepeated() {
+        for (Item item : pending) {
+            if (item.turn == Turn.REPLACED) {
+                item.outcome = item.request.outcome(
+                        item.state.succeedAsReplaced().toJsonObject().put("status", 200));
+            } else if (item.turn != Turn.GO) {
+                item.giveUp(Exceptions.unknownOutcome(Failure.ofSentWrite(Turn.NOT_REPEATED)));
+                item.state.end();
+            }
+        }
+        hasItemResults |= pending.removeIf(item -> item.turn != Turn.GO);
+    }
+
+    @Override
     public long delayMillis() {
         return pending.stream()
+                .filter(item -> item.turn == Turn.GO)
                 .mapToLong(item -> item.state.delayMillis())
                 .max()
                 .orElse(0);
@@ -147,6 +194,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         if (body == null && wantsIds()) {
             keepKeysInOrder();
         }
+        endUnrepeated();
         body = Buffer.buffer();
         for (Item item : pending) {
             JsonObject json = new JsonObject().mergeIn(item.request.item());
@@ -162,8 +210,15 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     private void keepKeysInOrder() {
         if (ids.knowsTime()) {
             Set<String> keys = new HashSet<>();
-            pending.removeIf(item -> !keys.add(item.request.key()));
+            for (Iterator<Item> all = pending.iterator(); all.hasNext(); ) {
+                Item item = all.next();
+                if (!keys.add(item.request.key())) {
+                    item.state.end();
+                    all.remove();
+                }
+            }
         } else {
+            end();
             pending.forEach(item -> item.state = new CallState(item.request.isWrite()));
         }
     }

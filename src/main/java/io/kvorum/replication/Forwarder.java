@@ -8,7 +8,9 @@ import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.request.retry.RetryableWrite;
+import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
+import io.kvorum.request.retry.WriteKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -80,7 +82,7 @@ public final class Forwarder {
             this.last = refusal;
             if (!request.options().says(RequestFields.ID) && givesIds.getAsBoolean()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
-                own = ids.begin(request.key(), !request.needsRounds());
+                own = ids.begin(request.key(), WriteKind.of(request));
                 answer.future().onComplete(ended -> own.end());
             } else {
                 own = null;
@@ -88,6 +90,27 @@ public final class Forwarder {
         }
 
         private void next() {
+            switch (own == null || nodes.isEmpty() ? Turn.GO : own.takeTurn()) {
+                case GO -> sendWhenDue();
+                case WAIT -> awaitTurn();
+                case REPLACED -> answer.complete(own.succeedAsReplaced(request.value(), request.attributes()));
+                case OVERTAKEN ->
+                    giveUp(new KvorumException(
+                            FailureCode.OUTCOME_UNKNOWN, last.getMessage() + ". " + Turn.NOT_REPEATED));
+            }
+        }
+
+        private void awaitTurn() {
+            if (ports.isOver(request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(Turn.POLL_MILLIS))) {
+                giveUp(new KvorumException(
+                        FailureCode.WRITE_QUORUM_UNAVAILABLE,
+                        "The request timed out waiting for another write to the same key"));
+            } else {
+                ports.scheduler().after(Turn.POLL_MILLIS, () -> guarded(this::next));
+            }
+        }
+
+        private void sendWhenDue() {
             long delayMillis = own == null ? 0 : own.delayMillis();
             boolean late = ports.isOver(request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(delayMillis));
             if (nodes.isEmpty() || late) {
@@ -138,7 +161,7 @@ public final class Forwarder {
         private void succeeded(WriteAnswer written, long sentNanos) {
             typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
             if (own != null) {
-                own.succeeded(written.timestamp());
+                own.succeeded(written.timestamp(), written.evidence());
             }
             answer.complete(written);
         }

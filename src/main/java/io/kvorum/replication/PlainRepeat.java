@@ -12,16 +12,13 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.text.ListFormat;
 import io.kvorum.version.Attributes;
-import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
-import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import io.kvorum.version.Window;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -128,7 +125,7 @@ final class PlainRepeat {
                 && !(stored.timestamp().equals(timestamps.from()) && Objects.equals(stored.value(), request.value()));
     }
 
-    /** What the client is told. A repeat that was replaced at once shows its own value, under an ETag that no value ever has. */
+    /** What the client is told. */
     WriteAnswer answer(WriteRequest request, WriteAnswer met) {
         if (met.versioned().isReserved()
                 || !isReplacedBy(request, met.versioned().last())) {
@@ -139,8 +136,7 @@ final class PlainRepeat {
         Attributes beside = request.expiry() == null
                 ? request.attributes()
                 : request.expiry().beside(request.attributes(), nowMillis);
-        Versioned own = Versioned.of(
-                VectorClock.of(Dot.NONE), List.of(new Sibling(Dot.NONE, timestamp, request.value(), beside)));
-        return new WriteAnswer(request.key(), own, timestamp, met.evidence()).shownAt(nowMillis);
+        return WriteAnswer.replacedAtOnce(request.key(), request.value(), beside, timestamp, met.evidence())
+                .shownAt(nowMillis);
     }
 }

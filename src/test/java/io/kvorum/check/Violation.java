@@ -14,6 +14,7 @@ public final class Violation extends AssertionError {
         NO_REFUSED_WRITE_APPEARS("what was called not applied never appears"),
         NO_WRITE_DONE_TWICE("no write of a client is done twice"),
         NO_DELETE_UNDONE("no delete is undone by an older write"),
+        NO_LATER_WRITE_UNDONE("no repeat undoes a later write of its client"),
         ENDED_VALUES_STAY_AWAY("a value that has ended is never shown again"),
         READS_SEE_ACKNOWLEDGED_WRITES("a strict read sees what was acknowledged before it began"),
         LISTED_ONCE("a list shows no key twice, and all in their order"),

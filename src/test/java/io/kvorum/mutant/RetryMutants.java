@@ -7,6 +7,8 @@ final class RetryMutants {
     private static final String BATCH = "replication/paxos/ReceiptBatch.java";
     private static final String RECEIPTS = "version/Receipts.java";
     private static final String WRITE = "request/retry/RetryableWrite.java";
+    private static final String CALLS = "request/retry/KeyCalls.java";
+    private static final String SIMULATION = "sim.ConditionalSimulationTest#histories_of_every_key_are_linearizable";
     private static final String SCHEDULES = "sim.paxos.RetrySchedulesTest#";
     private static final String UNIT = "version.ReceiptsTest#";
     private static final String CLIENT = "request.retry.RetryableWriteTest#";
@@ -101,6 +103,23 @@ final class RetryMutants {
                     .caughtByTest(
                             CLIENT + "only_the_latest_attempt_ends_a_plain_write",
                             "the responses must overtake each other"),
+            Mutant.of(
+                            "repeat-after-later-write",
+                            "A write is repeated after a later write of its client has succeeded.")
+                    .in(CALLS, "if (isOvertaken(call)) {", "if (call == null) {")
+                    .caughtByTest(SIMULATION, "only its clients overlap their calls"),
+            Mutant.of(
+                            "later-write-races-repeat",
+                            "A write is sent while an earlier one of its client is being repeated.")
+                    .in(CALLS, "repeatingCalls > 0 &&", "repeatingCalls < 0 &&")
+                    .caughtByTest(
+                            "request.retry.KeyCallsTest#a_later_write_waits_for_a_repeat_and_is_born_after_it",
+                            "the repeat must arrive after the later write"),
+            Mutant.of("replaced-inside-window", "A put counts as replaced although its attempt can still win.")
+                    .in(CALLS, "&& other.lapse.compareTo(from) <= 0", "")
+                    .caughtByTest(
+                            "request.retry.KeyCallsTest#a_put_has_succeeded_once_a_put_after_its_window_has",
+                            "the attempt must arrive after its call, and inside its window"),
             Mutant.of("plain-repeat-unprepared", "The repeat of a plain write does not ask a majority first.")
                     .in("replication/WritePath.java", "if (request.timestamps().isExact()) {", "if (request == null) {")
                     .caughtByTest(

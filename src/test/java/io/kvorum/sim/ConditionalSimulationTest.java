@@ -28,6 +28,7 @@ class ConditionalSimulationTest {
                     .requireAll(
                             "attempt answered from a receipt",
                             "attempt arrived after its call",
+                            "write overtaken by a later one of its client",
                             "round failed",
                             "client heard outcome_unknown",
                             "plain write that rounds must see");
@@ -39,6 +40,7 @@ class ConditionalSimulationTest {
                         .requireAll(
                                 "combined step",
                                 "plain write repeated",
+                                "write replaced by a later one of its client",
                                 "confirmed",
                                 "disk wiped",
                                 "salvaged",

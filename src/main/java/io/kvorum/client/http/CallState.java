@@ -3,19 +3,27 @@ package io.kvorum.client.http;
 import io.kvorum.client.DeleteResult;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutResult;
+import io.kvorum.client.Replicas;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.ReplacedWrites;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Evidence;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite;
 import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.kvorum.version.HybridTimestamp;
+import io.vertx.core.buffer.Buffer;
 
 /** Whether one call may be sent again: a read always, a write with an id as {@link RetryableWrite} says, any other only if it was refused. */
 public final class CallState {
     private final boolean write;
+
+    /** Null unless the call is about one key. */
+    private final KvRequest request;
 
     /** Null unless the call is a write that may get an id. */
     private final RetryableWrite retryable;
@@ -25,13 +33,15 @@ public final class CallState {
 
     public CallState(boolean write) {
         this.write = write;
+        this.request = null;
         this.retryable = null;
     }
 
     /** @param ids null if the call gets none */
     public CallState(KvRequest request, WriteIds ids) {
         this.write = request.operation().isWrite();
-        this.retryable = write && ids != null ? ids.begin(request.key(), !request.needsRound()) : null;
+        this.request = request;
+        this.retryable = write && ids != null ? ids.begin(request.key(), request.kind()) : null;
     }
 
     boolean wantsId() {
@@ -50,6 +60,19 @@ public final class CallState {
         return retryable == null ? !write : retryable.acceptsEarlierSuccess();
     }
 
+    public Turn turn() {
+        return retryable == null ? Turn.GO : retryable.turn();
+    }
+
+    public Turn takeTurn() {
+        return retryable == null ? Turn.GO : retryable.takeTurn();
+    }
+
+    /** Ends a call that was told {@link Turn#REPLACED}, and returns the body of its response. */
+    public Buffer succeedAsReplaced() {
+        return ReplacedWrites.body(request, retryable);
+    }
+
     public long delayMillis() {
         return retryable == null ? 0 : retryable.delayMillis();
     }
@@ -64,14 +87,22 @@ public final class CallState {
             return;
         }
         String timestamp = null;
+        Replicas replicas = null;
         if (result instanceof PutResult put) {
             timestamp = put.timestamp();
+            replicas = put.replicas();
         } else if (result instanceof DeleteResult delete) {
             timestamp = delete.timestamp();
+            replicas = delete.replicas();
         }
         // Only a write with an id is known to come from a node whose timestamps this client can read.
         retryable.succeeded(
-                timestamp != null && retryable.canRepeat() ? HybridTimestamp.parse(timestamp) : HybridTimestamp.ZERO);
+                timestamp != null && retryable.canRepeat() ? HybridTimestamp.parse(timestamp) : HybridTimestamp.ZERO,
+                replicas == null ? null : evidence(replicas));
+    }
+
+    private static Evidence evidence(Replicas replicas) {
+        return new Evidence(replicas.n(), replicas.required(), replicas.asked(), replicas.names(), replicas.strict());
     }
 
     public Next failed(KvClientException failure, boolean repeatable) {

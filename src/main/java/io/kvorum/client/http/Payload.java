@@ -4,6 +4,7 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.client.transport.HttpExchange;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.Turn;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -42,6 +43,16 @@ public interface Payload<T> {
 
     /** Whether an attempt can still end the call after a later one was sent. */
     boolean canRace();
+
+    /**
+     * What the client's other writes allow. To be asked before each attempt.
+     *
+     * @param awaitsLatest whether the latest attempt can still be expected to get its response
+     */
+    Turn takeTurn(boolean awaitsLatest);
+
+    /** The result after {@link Turn#REPLACED}. */
+    T resultWithoutResponse();
 
     /** How long the next attempt has to wait. */
     long delayMillis();

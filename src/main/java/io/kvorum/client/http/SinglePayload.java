@@ -5,6 +5,7 @@ import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.vertx.core.buffer.Buffer;
 
@@ -69,6 +70,16 @@ public final class SinglePayload<T> implements Payload<T> {
     @Override
     public boolean canRace() {
         return state.canRace();
+    }
+
+    @Override
+    public Turn takeTurn(boolean awaitsLatest) {
+        return state.takeTurn();
+    }
+
+    @Override
+    public T resultWithoutResponse() {
+        return call.parser().apply(new HttpCall.Answer(200, state.succeedAsReplaced(), null, null, false));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.retry.WriteKind;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Value;
 import java.time.Duration;
@@ -137,6 +138,15 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
                         || options.says(RequestFields.IF_NONE_MATCH)
                         || options.says(RequestFields.ADD)
                         || options.has(RequestFields.TAKE));
+    }
+
+    /** For a write. */
+    public WriteKind kind() {
+        boolean plain = !needsRound();
+        return new WriteKind(
+                plain,
+                plain && operation != Operation.PATCH && !Expiry.KEEP.equals(options.get(RequestFields.TTL)),
+                options.says(RequestFields.W) ? written().get(RequestFields.W).toString() : null);
     }
 
     KvRequest and(RequestOptions more) {

@@ -27,6 +27,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
+import io.kvorum.request.retry.Turn;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -175,7 +176,23 @@ public final class HttpExchange<T> {
         timer = timers.after(Math.min(millis, remaining), millis < remaining ? step : this::deadlinePassed);
     }
 
+    /** Whether the client's other writes allow an attempt now. If not, the call ends, or asks again by this step. */
+    private boolean takesTurn(Runnable again) {
+        Turn turn = payload.takeTurn(false);
+        if (turn == Turn.WAIT) {
+            after(Turn.POLL_MILLIS, again);
+        } else if (turn == Turn.REPLACED) {
+            succeedWithoutResponse();
+        } else if (turn == Turn.OVERTAKEN) {
+            giveUp(Turn.NOT_REPEATED);
+        }
+        return turn == Turn.GO;
+    }
+
     private void beginWhenDue(Endpoint endpoint) {
+        if (!takesTurn(() -> beginWhenDue(endpoint))) {
+            return;
+        }
         long delay = payload.delayMillis();
         if (delay > 0) {
             after(delay, () -> beginWhenDue(endpoint));
@@ -213,9 +230,18 @@ public final class HttpExchange<T> {
                     && (isHopeless || age >= attempt.share + attempt.heldMillis)) {
                 attempt.failed(new IOException("nothing arrived within " + age + " ms"));
             }
-        } else if (routing.mayHedge()
-                && (isBetter || routing.isOverdue(attempt, target, elapsedMillis(), remainingMillis()))
-                && routing.pay(attempt, target, Setback.SLOW)) {
+        } else if (isBetter
+                || (routing.mayHedge() && routing.isOverdue(attempt, target, elapsedMillis(), remainingMillis()))) {
+            hedge(attempt, target, isBetter);
+        }
+    }
+
+    /** A write that has to leave its endpoint takes its turn even before its window has closed, so that no later write overtakes it. */
+    private void hedge(Attempt attempt, Endpoint target, boolean isBetter) {
+        Turn turn = payload.canRepeat() ? payload.takeTurn(!isBetter) : Turn.WAIT;
+        if (turn == Turn.REPLACED) {
+            succeedWithoutResponse();
+        } else if (turn == Turn.GO && routing.mayHedge() && routing.pay(attempt, target, Setback.SLOW)) {
             beginWhenDue(target);
         }
     }
@@ -226,6 +252,9 @@ public final class HttpExchange<T> {
 
     /** Goes on after the latest attempt has failed. */
     private void retry() {
+        if (!halted && !transport.isClosed() && payload.isInDoubt() && !takesTurn(this::retry)) {
+            return;
+        }
         if (halted
                 || transport.isClosed()
                 || (routing.untried() == 0 && (routing.round() >= transport.maxRounds() || !deservesRound()))) {
@@ -264,12 +293,16 @@ public final class HttpExchange<T> {
     }
 
     private void giveUp() {
+        giveUp("No node could handle the request");
+    }
+
+    private void giveUp(String why) {
         halted = true;
         if (routing.openAttempts() > 0) {
             after(timeoutMillis, this::deadlinePassed);
             return;
         }
-        KvClientException failure = summary("No node could handle the request");
+        KvClientException failure = summary(why);
         if (log().foundQueueFull()) {
             finish();
             timers.after(
@@ -432,6 +465,12 @@ public final class HttpExchange<T> {
 
     private void succeed(Attempt winner, T result) {
         routing.learnFrom(winner);
+        finish();
+        promise.complete(result);
+    }
+
+    private void succeedWithoutResponse() {
+        T result = payload.resultWithoutResponse();
         finish();
         promise.complete(result);
     }

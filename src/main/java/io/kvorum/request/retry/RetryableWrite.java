@@ -3,9 +3,13 @@ package io.kvorum.request.retry;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.Invariant;
 import io.kvorum.failure.Outcome;
+import io.kvorum.request.Evidence;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import io.kvorum.version.WriteId;
 import java.util.EnumSet;
@@ -28,6 +32,8 @@ public final class RetryableWrite {
     private final WriteIds ids;
     private final String key;
     private final boolean plain;
+    private final KeyCalls calls;
+    private final KeyCalls.Call call;
 
     /** Of the latest attempt; null if it has none. */
     private WriteId id;
@@ -41,6 +47,10 @@ public final class RetryableWrite {
     /** When the last of their windows closes. */
     private HybridTimestamp notBefore;
 
+    /** Whether a round has refused it with a receipt, so that none of its attempts applies. */
+    private boolean hasVerdict;
+
+    private boolean ended;
     private int refusedIds;
     private long leastWindowMillis = LEAST_WINDOW_MILLIS;
 
@@ -56,11 +66,33 @@ public final class RetryableWrite {
         UNKNOWN
     }
 
-    RetryableWrite(WriteIds ids, String key, boolean plain) {
+    RetryableWrite(WriteIds ids, String key, WriteKind kind, KeyCalls calls) {
         this.ids = ids;
         this.key = key;
-        this.plain = plain;
+        this.plain = kind.plain();
+        this.calls = calls;
+        this.call = calls.begin(kind);
         this.notBefore = ids.notBefore(key);
+    }
+
+    /** What {@link #takeTurn} would say. */
+    public Turn turn() {
+        synchronized (ids) {
+            return calls.turn(call, isInDoubt(), HybridTimestamp.ofMillis(Math.max(0, ids.nowMillis())));
+        }
+    }
+
+    /** To be asked before each attempt. Once a write in doubt has been told to go, later calls to its key wait until it has ended. */
+    public Turn takeTurn() {
+        synchronized (ids) {
+            Turn turn = turn();
+            if (turn == Turn.GO) {
+                calls.take(call, isInDoubt());
+                // A call that this one waited for may have been abandoned.
+                notBefore = notBefore.max(ids.notBefore(key));
+            }
+            return turn;
+        }
     }
 
     /** Whether some attempt may have been applied, so that giving up now leaves the outcome unknown. */
@@ -92,21 +124,23 @@ public final class RetryableWrite {
         if (notBefore.packed() > 0) {
             ids.pass(notBefore);
         }
-        if (doubtful == 0) {
-            closeId();
-            if (refusedIds >= MOST_REFUSED_IDS || !ids.knowsTime()) {
-                return RequestOptions.NONE;
+        synchronized (ids) {
+            if (doubtful == 0) {
+                id = refusedIds >= MOST_REFUSED_IDS || !ids.knowsTime() ? null : ids.newId();
+                calls.setBirth(call, id == null ? null : id.birth());
             }
-            id = ids.open(key);
+            return id == null ? RequestOptions.NONE : fields(patienceMillis);
         }
-        if (plain) {
-            HybridTimestamp from = doubtful == 0 ? id.birth() : ids.tick().max(notBefore);
-            long length = Math.max(leastWindowMillis, patienceMillis << Math.min(doubtful, MOST_DOUBLINGS));
-            window = new Window(from, HybridTimestamp.ofMillis(from.millis() + length));
-        }
+    }
+
+    private RequestOptions fields(long patienceMillis) {
+        HybridTimestamp from = doubtful == 0 || !plain ? id.birth() : ids.tick().max(notBefore);
+        long length = Math.max(leastWindowMillis, patienceMillis << Math.min(doubtful, MOST_DOUBLINGS));
+        HybridTimestamp to = HybridTimestamp.ofMillis(from.millis() + length);
+        window = plain ? new Window(from, to) : null;
         return RequestOptions.NONE
                 .with(RequestFields.ID, id)
-                .with(RequestFields.DONE, ids.done(key, id))
+                .with(RequestFields.DONE, calls.attempt(call, from, to))
                 .with(RequestFields.FIRST, doubtful == 0 ? Boolean.TRUE : null)
                 .with(RequestFields.WINDOW, window);
     }
@@ -132,15 +166,39 @@ public final class RetryableWrite {
         doubtful--;
     }
 
-    /** Ends the call with the timestamp from its response. */
-    public void succeeded(HybridTimestamp written) {
+    /**
+     * Ends the call with what its response says.
+     *
+     * @param evidence null if the response names no replicas
+     */
+    public void succeeded(HybridTimestamp written, Evidence evidence) {
         // A timestamp beyond the window is that of a round, which later writes of the key exceed anyway.
         if (window != null && written.compareTo(window.to()) < 0) {
             ids.pass(written);
         }
+        if (awaited && window != null && evidence != null && written.compareTo(window.from()) >= 0) {
+            synchronized (ids) {
+                calls.replaceEarlier(call, written, evidence);
+            }
+        }
+        endAsApplied();
+    }
+
+    /** Ends a call that was told {@link Turn#REPLACED}. It counts as written just before the write that replaced it. */
+    public WriteAnswer succeedAsReplaced(Value valueOrNull, Attributes attributes) {
+        KeyCalls.Replacement later;
+        synchronized (ids) {
+            later = call.replacement();
+        }
+        endAsApplied();
+        HybridTimestamp before = new HybridTimestamp(later.timestamp().packed() - 1);
+        return WriteAnswer.replacedAtOnce(key, valueOrNull, attributes, before, later.evidence());
+    }
+
+    private void endAsApplied() {
         awaited = false;
         doubtful = 0;
-        end();
+        end(true);
     }
 
     /**
@@ -166,6 +224,7 @@ public final class RetryableWrite {
         if (code.retryable()) {
             return Next.RETRY;
         }
+        hasVerdict = !plain && VERDICTS.contains(code);
         return doubtful == 0 || VERDICTS.contains(code) ? Next.FAIL : Next.UNKNOWN;
     }
 
@@ -180,17 +239,22 @@ public final class RetryableWrite {
 
     /** Ends the call, whatever became of it. Harmless if it has ended already. */
     public void end() {
-        stopWaiting();
-        if (doubtful > 0 && notBefore.packed() > 0) {
-            ids.abandon(key, notBefore);
-        }
-        closeId();
+        end(false);
     }
 
-    private void closeId() {
-        if (id != null) {
-            ids.close(key, id);
-            id = null;
+    private void end(boolean applied) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        stopWaiting();
+        id = null;
+        synchronized (ids) {
+            if (doubtful > 0 && notBefore.packed() > 0) {
+                ids.abandon(key, notBefore);
+            }
+            calls.end(call, applied, doubtful > 0 && !hasVerdict);
+            ids.forgetIfIdle(key);
         }
     }
 }

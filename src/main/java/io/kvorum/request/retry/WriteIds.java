@@ -3,23 +3,22 @@ package io.kvorum.request.retry;
 import io.kvorum.request.Attempt;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
  * Issues the ids of one client's writes. Their births come from the time that nodes report, carried on by the monotonic clock, so the
- * client's own wall clock never matters. Thread-safe.
+ * client's own wall clock never matters. Thread-safe. Its monitor guards what the calls know of each other, so a batch holds it to treat
+ * its items as one.
  */
 public final class WriteIds {
     private final LongSupplier nanoTime;
     private final LongSupplier random;
-    /** The births of the calls that have not ended, by key, oldest first. */
-    private final Map<String, Queue<HybridTimestamp>> open = new HashMap<>();
+    /** The calls that have not ended, by key. */
+    private final Map<String, KeyCalls> open = new HashMap<>();
     /** When the window closes in which an abandoned write can still be applied, by key, roughly in that order. */
     private final Map<String, HybridTimestamp> abandoned = new LinkedHashMap<>();
 
@@ -48,7 +47,7 @@ public final class WriteIds {
             // After the cluster's clocks were set back, births could repeat under the old name.
             name = Long.toUnsignedString(random.getAsLong(), Character.MAX_RADIX);
             last = HybridTimestamp.ZERO;
-            open.clear();
+            open.values().forEach(KeyCalls::forgetBirths);
             abandoned.clear();
         }
         knowsTime = true;
@@ -64,13 +63,9 @@ public final class WriteIds {
         knowsTime = false;
     }
 
-    /**
-     * Begins a call, which must be {@linkplain RetryableWrite#end ended}.
-     *
-     * @param plain whether the write has no condition, and is neither an add nor a take
-     */
-    public RetryableWrite begin(String key, boolean plain) {
-        return new RetryableWrite(this, key, plain);
+    /** Begins a call, which must be {@linkplain RetryableWrite#end ended}. It is later than all calls that have begun. */
+    public synchronized RetryableWrite begin(String key, WriteKind kind) {
+        return new RetryableWrite(this, key, kind, open.computeIfAbsent(key, idle -> new KeyCalls()));
     }
 
     synchronized long nowMillis() {
@@ -91,27 +86,12 @@ public final class WriteIds {
         last = last.max(time);
     }
 
-    synchronized WriteId open(String key) {
-        WriteId id = new WriteId(tick(), name);
-        open.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(id.birth());
-        return id;
+    synchronized WriteId newId() {
+        return new WriteId(tick(), name);
     }
 
-    /** The birth up to which all calls to the key have ended, as this open call can say it. */
-    synchronized HybridTimestamp done(String key, WriteId id) {
-        return id.client().equals(name)
-                ? new HybridTimestamp(open.get(key).element().packed() - 1)
-                : HybridTimestamp.ZERO;
-    }
-
-    synchronized void close(String key, WriteId id) {
-        if (id.client().equals(name)) {
-            Queue<HybridTimestamp> births = open.get(key);
-            births.remove(id.birth());
-            if (births.isEmpty()) {
-                open.remove(key);
-            }
-        }
+    synchronized void forgetIfIdle(String key) {
+        open.computeIfPresent(key, (same, calls) -> calls.isEmpty() ? null : calls);
     }
 
     synchronized void abandon(String key, HybridTimestamp windowEnd) {

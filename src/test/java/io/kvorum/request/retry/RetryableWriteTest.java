@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetryableWriteTest {
     private static final long NOW = 1_763_846_033_123L;
     private static final long MILLI = 1_000_000;
+    private static final WriteKind PUT = new WriteKind(true, true, null);
+    private static final WriteKind ROUND = new WriteKind(false, false, null);
 
     private long nanos;
     private long names;
@@ -34,7 +36,7 @@ class RetryableWriteTest {
 
     @Test
     void a_repeat_keeps_the_id_and_its_window_begins_after_the_last() {
-        RetryableWrite put = ids.begin("k", true);
+        RetryableWrite put = ids.begin("k", PUT);
         Attempt first = send(put);
         nanos += 30 * MILLI;
 
@@ -48,8 +50,8 @@ class RetryableWriteTest {
 
     @Test
     void only_the_latest_attempt_ends_a_plain_write() {
-        assertThat(ids.begin("k", true).acceptsEarlierSuccess()).isFalse();
-        assertThat(ids.begin("k", false).acceptsEarlierSuccess()).isTrue();
+        assertThat(ids.begin("k", PUT).acceptsEarlierSuccess()).isFalse();
+        assertThat(ids.begin("k", ROUND).acceptsEarlierSuccess()).isTrue();
     }
 
     @ParameterizedTest
@@ -62,7 +64,7 @@ class RetryableWriteTest {
         "LEVEL_NOT_REACHED,UNKNOWN"
     })
     void after_a_lost_attempt_only_a_refusal_with_a_receipt_is_final(FailureCode code, Next next) {
-        RetryableWrite add = ids.begin("k", false);
+        RetryableWrite add = ids.begin("k", ROUND);
         send(add);
         send(add);
 
@@ -72,7 +74,7 @@ class RetryableWriteTest {
 
     @Test
     void a_write_whose_ids_keep_being_refused_goes_without_one_and_is_not_repeated() {
-        RetryableWrite put = ids.begin("k", true);
+        RetryableWrite put = ids.begin("k", PUT);
         List<Long> lengths = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Window window = send(put).window();
@@ -87,30 +89,30 @@ class RetryableWriteTest {
 
     @Test
     void the_next_write_of_the_key_is_born_after_an_abandoned_window() {
-        RetryableWrite abandoned = ids.begin("k", true);
+        RetryableWrite abandoned = ids.begin("k", PUT);
         Window window = send(abandoned).window();
         abandoned.end();
 
-        assertThat(ids.begin("other", true).delayMillis()).isZero();
-        RetryableWrite next = ids.begin("k", false);
+        assertThat(ids.begin("other", PUT).delayMillis()).isZero();
+        RetryableWrite next = ids.begin("k", ROUND);
         assertThat(next.delayMillis()).isEqualTo(100);
         assertThat(send(next).id().birth()).isGreaterThan(window.to());
     }
 
     @Test
     void the_next_write_is_born_after_the_timestamp_of_a_success() {
-        RetryableWrite put = ids.begin("k", true);
+        RetryableWrite put = ids.begin("k", PUT);
         send(put);
-        put.succeeded(HybridTimestamp.ofMillis(NOW + 50));
+        put.succeeded(HybridTimestamp.ofMillis(NOW + 50), null);
 
-        assertThat(send(ids.begin("k", true)).id().birth()).isGreaterThan(HybridTimestamp.ofMillis(NOW + 50));
+        assertThat(send(ids.begin("k", PUT)).id().birth()).isGreaterThan(HybridTimestamp.ofMillis(NOW + 50));
     }
 
     @Test
     void done_stops_short_of_the_oldest_open_call_to_the_key() {
-        RetryableWrite older = ids.begin("k", false);
+        RetryableWrite older = ids.begin("k", ROUND);
         HybridTimestamp birth = send(older).id().birth();
-        RetryableWrite newer = ids.begin("k", false);
+        RetryableWrite newer = ids.begin("k", ROUND);
 
         assertThat(send(newer).done()).isLessThan(birth);
         older.end();
@@ -121,9 +123,9 @@ class RetryableWriteTest {
     void a_slow_response_leaves_the_time_alone_and_a_clock_that_was_set_back_changes_the_name() {
         nanos += 8_000 * MILLI;
         ids.hear(NOW + 1, 0);
-        WriteId before = send(ids.begin("k", false)).id();
+        WriteId before = send(ids.begin("k", ROUND)).id();
         ids.hear(NOW, nanos);
-        WriteId after = send(ids.begin("k", false)).id();
+        WriteId after = send(ids.begin("k", ROUND)).id();
 
         assertThat(List.of(before.birth().millis(), after.birth().millis())).containsExactly(NOW + 8_000, NOW);
         assertThat(after.client()).isNotEqualTo(before.client());

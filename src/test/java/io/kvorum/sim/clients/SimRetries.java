@@ -11,11 +11,14 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.request.retry.RetryableWrite;
+import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
+import io.kvorum.request.retry.WriteKind;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimProcess;
 import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
@@ -37,12 +40,15 @@ final class SimRetries {
     private final SimClient client;
     private final Random random;
     private final WriteIds ids;
+    private final RepeatCheck check;
+    private int calls;
 
     SimRetries(SimCluster cluster, SimClient client, Random random) {
         this.cluster = cluster;
         this.client = client;
         this.random = random;
         this.ids = new WriteIds(cluster.time()::nowNanos, random::nextLong);
+        this.check = new RepeatCheck(cluster);
     }
 
     void write(SimNode node, WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
@@ -64,6 +70,7 @@ final class SimRetries {
         private final WriteRequest request;
         private final BiConsumer<SimNode, Future<WriteAnswer>> answered;
         private final RetryableWrite write;
+        private final int call = ++calls;
         private int attempts;
         /** The attempt whose result counts; 0 while none does. */
         private int awaited;
@@ -74,11 +81,31 @@ final class SimRetries {
         Call(WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
             this.request = request;
             this.answered = answered;
-            this.write = ids.begin(request.key(), !request.needsRounds());
+            this.write = ids.begin(request.key(), WriteKind.of(request));
         }
 
         void sendWhenDue(SimNode node) {
             awaited = 0;
+            switch (write.takeTurn()) {
+                case GO -> sendAfterWindow(node);
+                case WAIT ->
+                    cluster.time().after(Turn.POLL_MILLIS * MILLI, () -> {
+                        if (!ended) {
+                            sendWhenDue(node);
+                        }
+                    });
+                case REPLACED -> {
+                    cluster.coverage().count("write replaced by a later one of its client");
+                    end(node, Future.succeededFuture(write.succeedAsReplaced(request.value(), Attributes.NONE)));
+                }
+                case OVERTAKEN -> {
+                    cluster.coverage().count("write overtaken by a later one of its client");
+                    end(node, unknown());
+                }
+            }
+        }
+
+        private void sendAfterWindow(SimNode node) {
             cluster.time().after(Math.min(write.delayMillis(), SimSettings.TIMEOUT_MILLIS) * MILLI, () -> {
                 if (!ended) {
                     send(node);
@@ -105,7 +132,7 @@ final class SimRetries {
             } else if (mishap == 1) {
                 sendUnheard(node, fields);
             } else {
-                client.call(node, attempt(fields), answer -> heard(node, number, answer));
+                client.call(node, attempt(fields), answer -> heard(node, number, fields, answer));
             }
             if (mayHedge) {
                 long waitNanos = mishap <= 2 ? random.nextLong(2 * MILLI) : 3 * PATIENCE_MILLIS * MILLI;
@@ -132,8 +159,19 @@ final class SimRetries {
                 cluster.coverage().count("attempt arrived after its call");
             }
             if (node.process() != null) {
-                node.receive(attempt(fields), SimSettings.TIMEOUT_MILLIS, this::requireAppliedOnce, () -> {});
+                node.receive(attempt(fields), SimSettings.TIMEOUT_MILLIS, answer -> judge(fields, answer), () -> {});
             }
+        }
+
+        private void judge(RequestOptions fields, Future<WriteAnswer> answer) {
+            requireAppliedOnce(answer);
+            if (answer.succeeded()) {
+                check.applied(applied(fields, answer));
+            }
+        }
+
+        private RepeatCheck.Applied applied(RequestOptions fields, Future<WriteAnswer> answer) {
+            return new RepeatCheck.Applied(call, attempt(fields).request(), answer.result());
         }
 
         private void requireAppliedOnce(Future<WriteAnswer> answer) {
@@ -150,12 +188,13 @@ final class SimRetries {
             applied = timestamp;
         }
 
-        private void heard(SimNode node, int number, Future<WriteAnswer> answerOrNull) {
+        private void heard(SimNode node, int number, RequestOptions fields, Future<WriteAnswer> answerOrNull) {
             Future<WriteAnswer> answer = answerOrNull != null ? answerOrNull : unknown();
-            requireAppliedOnce(answer);
+            judge(fields, answer);
             hearTime(node);
             if (answer.succeeded() && !ended && (number == attempts || write.acceptsEarlierSuccess())) {
-                write.succeeded(answer.result().timestamp());
+                write.succeeded(answer.result().timestamp(), answer.result().evidence());
+                check.acknowledged(applied(fields, answer));
                 end(node, answer);
             } else if (number == awaited) {
                 failed(node, answer);

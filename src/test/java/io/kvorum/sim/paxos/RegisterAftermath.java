@@ -115,9 +115,12 @@ public final class RegisterAftermath {
         return null;
     }
 
-    /** One plain read brings all replicas of its key together, whatever they have promised. */
+    /**
+     * One read of all replicas brings them together, whatever they have promised. A read of fewer may be a look, which leaves the dot of a
+     * round that lost in the context of one replica.
+     */
     private void requireAlike() {
-        registers.all().stream().filter(this::differs).forEach(register -> call(register, Asked.GET));
+        registers.all().stream().filter(this::differs).forEach(register -> client.readAll(anyMember(), register.key()));
         Register apart = firstThatStays(this::differs);
         if (apart != null) {
             throw new Violation(Promise.REPLICAS_AGREE, "The replicas of " + apart.key() + " hold " + held(apart));

@@ -71,6 +71,14 @@ public final class RegisterClient {
         }
     }
 
+    /** Begins a read with {@code r=all}, for the sake of its repair. */
+    void readAll(SimNode node, String key) {
+        client.call(
+                node,
+                new CoordinatorMessages.Read(Requests.read(key, QuorumLevel.ALL, client.deadline())),
+                answer -> {});
+    }
+
     /** See {@link SimClient#repeatingWrites}. */
     RegisterClient repeatingWrites() {
         client.repeatingWrites();
