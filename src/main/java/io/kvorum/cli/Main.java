@@ -203,6 +203,7 @@ public final class Main {
                     new BackupsCommand.Listing(console),
                     new BackupsCommand.Verify(console),
                     new BackupsCommand.Cat(console),
+                    new BackupsCommand.Discard(console),
                     new BackupsCommand.Sleep(),
                     new HelpCommand());
         }

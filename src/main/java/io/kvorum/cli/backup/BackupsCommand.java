@@ -4,10 +4,14 @@ import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.DurationOption;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.storage.metadata.SetAsideFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands for backup files. The image has no ls, cat or sleep, so these also get a backup out of a pod. */
+/** Commands for backup files. The image has no ls, cat, rm or sleep, so these also handle backups and set-aside files in a pod. */
 @Command(
         name = "backups",
         description = "List, verify and copy backup files. Works offline.",
@@ -99,8 +103,8 @@ public final class BackupsCommand {
 
     @Command(
             name = "cat",
-            description = "Write a backup to standard output, for example to download it with kubectl exec. Verify the"
-                    + " copy afterwards.",
+            description =
+                    "Write a backup or a set-aside file to standard output, for example to download it with kubectl exec. Verify the copy of a backup afterwards.",
             exitCodeList = {"0:the file was copied", "1:the file could not be copied", ExitStatusHelp.USAGE},
             footer = {"%nExample:", "  kvorum backups cat /backups > latest.backup"})
     public static final class Cat implements Runnable {
@@ -120,6 +124,38 @@ public final class BackupsCommand {
                     input.stream().transferTo(console.out());
                     console.out().flush();
                 }
+            });
+        }
+    }
+
+    @Command(
+            name = "discard",
+            description = "Delete a set-aside file once you have restored the keys you need. Refuses all other files.",
+            exitCodeList = {
+                "0:the file was deleted",
+                "1:the file is not a set-aside file, or cannot be deleted",
+                ExitStatusHelp.USAGE
+            },
+            footer = {"%nExample:", "  kvorum backups discard /data/node1/set-aside-1795387444489.ndjson"})
+    public static final class Discard implements Runnable {
+        private final Console console;
+
+        @Parameters(paramLabel = "FILE", description = "The set-aside file, as named by \"kvorum cluster status\".")
+        private String file;
+
+        public Discard(Console console) {
+            this.console = console;
+        }
+
+        @Override
+        public void run() {
+            FileFailures.named("Deleting", Input.name(file), () -> {
+                Path path = TypedPath.of(file);
+                if (!SetAsideFiles.isName(String.valueOf(path.getFileName()))) {
+                    throw new IOException("expected a file named like set-aside-1795387444489.ndjson");
+                }
+                Files.delete(path);
+                console.println("deleted " + file);
             });
         }
     }

@@ -5,16 +5,22 @@ import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.ImportRun.Mode;
+import io.kvorum.cli.transfer.SetAsideItems;
 import io.kvorum.client.KeyPage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +28,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = "Restore keys from a backup into a running cluster.",
+        description = "Restore keys from a backup or a set-aside file into a running cluster.",
         exitCodeList = {
             "0:all requested keys were written (expired keys are skipped)",
             "1:the backup is corrupt or unreadable, no suitable backup was found in the directory, or some"
@@ -37,14 +43,18 @@ import picocli.CommandLine.Parameters;
             "%nFiles are verified before the restore starts; corrupt or altered files are",
             "rejected. Standard input is verified line by line during the restore. Expired",
             "values are skipped.",
+            "%nA set-aside file holds values that a node removed from outdated data. Most were",
+            "deleted on purpose, so list them with --dry-run first. Restoring such a file",
+            "never replaces a value, and skips corrupt lines.",
             "%nExamples:",
             "  kvorum restore monday.backup",
             "  kvorum restore monday.backup.gz --overwrite",
             "  kvorum restore monday.backup --prefix user: --missing-only --dry-run",
+            "  kvorum restore set-aside-1795387444489.ndjson --key user:7",
             "  ssh store cat monday.backup | kvorum restore -"
         })
 public final class RestoreCommand extends ClientCommand {
-    @Parameters(paramLabel = "FILE", description = BackupsCommand.PATH)
+    @Parameters(paramLabel = "FILE", description = BackupsCommand.PATH + " May also be a set-aside file.")
     private String file;
 
     @Option(
@@ -65,7 +75,22 @@ public final class RestoreCommand extends ClientCommand {
             description = "Restore only keys with this prefix. Other keys in the cluster are left unchanged.")
     private String prefix;
 
-    @Option(names = "--dry-run", description = "Count what would be restored, and write nothing.")
+    @Option(
+            names = KeySpelling.OPTION,
+            paramLabel = "ENCODED",
+            description =
+                    "Restore only this key of a set-aside file, percent-encoded (write %% as %%25). Can be repeated.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(
+            names = "--as-siblings",
+            description =
+                    "If the cluster keeps siblings, also restore set-aside values of keys that exist, beside their current values.")
+    private boolean asSiblings;
+
+    @Option(
+            names = "--dry-run",
+            description = "Count what would be restored, and write nothing. Also lists the keys of a set-aside file.")
     private boolean dryRun;
 
     @Option(names = "--partial", description = "Restore the backup even if it is partial and may be missing keys.")
@@ -84,13 +109,45 @@ public final class RestoreCommand extends ClientCommand {
         if ("".equals(prefix)) {
             throw usage("--prefix is empty (is a shell variable unset?). Omit it to restore all keys");
         }
+        List<String> chosen = chosenKeys();
         askOften(cluster -> FileFailures.named("Restoring", Input.name(file), () -> {
             String source = BackupDirectory.resolve(file, console());
-            verify(source);
-            try (Input input = Input.open(source, console())) {
-                restore(cluster, input);
+            try (Input raw = Input.open(source, console())) {
+                BufferedInputStream text = SetAsideItems.text(raw.stream());
+                Input input = new Input(text, raw.file());
+                if (SetAsideItems.recognizes(text)) {
+                    restoreSetAside(cluster, input, chosen);
+                } else if (!chosen.isEmpty() || asSiblings) {
+                    throw usage("--key and --as-siblings require a set-aside file. For a backup, use --prefix");
+                } else {
+                    verify(source);
+                    restore(cluster, input);
+                }
             }
         }));
+    }
+
+    private List<String> chosenKeys() {
+        if (prefix != null && !keys.isEmpty()) {
+            throw usage("--key cannot be combined with --prefix. Run the command once for each");
+        }
+        if (keys.contains("")) {
+            throw usage("--key is empty (is a shell variable unset?). Omit it to restore all keys");
+        }
+        if (asSiblings && (missingOnly || dryRun)) {
+            throw usage(
+                    "--as-siblings cannot be combined with --missing-only or --dry-run. Use --dry-run alone to see which keys exist");
+        }
+        return keys.stream().map(key -> KeyArgument.decoded(key, this::usage)).toList();
+    }
+
+    private void restoreSetAside(ClusterCalls cluster, Input input, List<String> chosen) throws IOException {
+        if (overwrite) {
+            throw usage("--overwrite cannot be used with a set-aside file, because its values are outdated. To restore"
+                    + " a key that exists, delete it first");
+        }
+        new SetAsideRestore(console(), Objects.requireNonNullElse(prefix, ""), chosen)
+                .run(cluster, input, dryRun, asSiblings);
     }
 
     /** A pipe can be read only once, so its lines are checked as they are written. */
@@ -120,7 +177,7 @@ public final class RestoreCommand extends ClientCommand {
         if (prefix != null && run.foundNothing()) {
             console().tell("warning: the backup has no keys" + Writing.under(prefix));
         }
-        String summary = dryRun ? forecast(run, scope) : "restored " + Writing.outcome(run, scope);
+        String summary = dryRun ? Writing.forecast(run, scope, missingOnly) : "restored " + Writing.outcome(run, scope);
         console().println(summary + coverage(run, backup, scope));
         // A pipe tells it only at its end.
         if (backup.isIncomplete() && !partial) {
@@ -163,16 +220,6 @@ public final class RestoreCommand extends ClientCommand {
                 + (missingOnly
                         ? "; it will start over and skip keys that already exist"
                         : " with --overwrite; it will start over from the first key");
-    }
-
-    private String forecast(ImportRun run, String scope) {
-        String existing = missingOnly
-                ? ", keep " + run.existing() + " already in the cluster"
-                : " (overwriting " + run.existing() + " already in the cluster)";
-        return "would restore " + Writing.keys(run.keys() + (missingOnly ? 0 : run.existing()))
-                + Writing.under(scope)
-                + (run.existing() == 0 ? "" : existing)
-                + (run.ended() == 0 ? "" : " and skip " + Writing.expired(run.ended()));
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {

@@ -3,6 +3,7 @@ package io.kvorum.cli.backup;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.terminal.Console;
+import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.cli.terminal.Progress;
 import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.ImportRun.Mode;
@@ -33,7 +34,18 @@ public final class Writing {
                 + (run.ended() == 0 ? "" : ", skipped " + expired(run.ended()));
     }
 
-    static String expired(long count) {
+    /** What a dry run of a restore found. */
+    static String forecast(ImportRun run, String prefix, boolean missingOnly) {
+        String existing = missingOnly
+                ? ", keep " + run.existing() + " already in the cluster"
+                : " (overwriting " + run.existing() + " already in the cluster)";
+        return "would restore " + keys(run.keys() + (missingOnly ? 0 : run.existing()))
+                + under(prefix)
+                + (run.existing() == 0 ? "" : existing)
+                + (run.ended() == 0 ? "" : " and skip " + expired(run.ended()));
+    }
+
+    private static String expired(long count) {
         return count + (count == 1 ? " expired key" : " expired keys");
     }
 
@@ -45,8 +57,18 @@ public final class Writing {
      */
     static ImportRun write(ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn)
             throws IOException {
+        return write(cluster, console, input, items, mode, goOn, false);
+    }
+
+    /** @param listsKeys whether to print each key that is looked up, and whether it exists */
+    static ImportRun write(
+            ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn, boolean listsKeys)
+            throws IOException {
         try (Progress progress = new Progress(console, keys -> input.part(), goOn)) {
-            ImportRun run = new ImportRun(cluster, progress, new SystemClock(), mode);
+            ImportRun.Lookups lookups = listsKeys
+                    ? (key, exists) -> progress.println((exists ? "exists   " : "missing  ") + KeySpelling.of(key))
+                    : ImportRun.Lookups.IGNORED;
+            ImportRun run = new ImportRun(cluster, progress, new SystemClock(), mode, lookups);
             run.run(items);
             progress.done();
             items.warnings().forEach(progress::warn);

@@ -102,6 +102,12 @@ public final class Progress implements Report, AutoCloseable {
         tell("warning: " + sentence);
     }
 
+    /** Prints a line of the command's output, which may share the screen with the bar. */
+    public void println(String line) {
+        clear();
+        console.println(line);
+    }
+
     private void tell(String sentence) {
         tellRefused();
         clear();

@@ -3,7 +3,6 @@ package io.kvorum.cli.transfer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /** Finds out by its beginning what a file holds: names of files say little, and a pipe has none. */
 public final class Formats {
@@ -22,7 +21,7 @@ public final class Formats {
      */
     public static Items open(InputStream in, ImportOptions options) throws IOException {
         BufferedInputStream source = TextSource.utf8(in, options.encoding());
-        String start = head(source, HEAD_BYTES).stripLeading();
+        String start = TextSource.head(source, HEAD_BYTES).stripLeading();
         if (start.isEmpty()) {
             return new LineItems(new Lines(source));
         }
@@ -37,16 +36,8 @@ public final class Formats {
         return json(source, options);
     }
 
-    /** The first bytes, each as one character; the source stays at its beginning. */
-    private static String head(BufferedInputStream source, int bytes) throws IOException {
-        source.mark(bytes);
-        String head = new String(source.readNBytes(bytes), StandardCharsets.ISO_8859_1);
-        source.reset();
-        return head;
-    }
-
     private static Items table(BufferedInputStream source, CsvOptions options) throws IOException {
-        CsvItems table = CsvItems.openOrNull(source, head(source, HEAD_BYTES), options);
+        CsvItems table = CsvItems.openOrNull(source, TextSource.head(source, HEAD_BYTES), options);
         if (table == null) {
             throw new IOException("expected JSON, or " + CsvItems.expected(options)
                     + ". If the columns have other names, use --key-column and --value-column");
@@ -61,6 +52,10 @@ public final class Formats {
         JsonHead head = jsonHead(source);
         if (head.has(BackupForm.MARK)) {
             throw new IOException("the file is a backup. Use \"kvorum restore\" instead");
+        }
+        if (options.format() == null && SetAsideItems.recognizes(source)) {
+            throw new IOException(
+                    "this is a set-aside file. Use \"kvorum restore\" instead, which replaces no newer value");
         }
         FileFormat format = options.format() == null ? head.format() : options.format();
         return switch (format) {
@@ -81,7 +76,7 @@ public final class Formats {
 
     private static JsonHead jsonHead(BufferedInputStream source) throws IOException {
         for (int bytes = HEAD_BYTES; ; bytes *= GROWTH) {
-            String text = head(source, bytes);
+            String text = TextSource.head(source, bytes);
             JsonHead head = new JsonHead(text.stripLeading());
             if (head.isConclusive() || text.length() < bytes || bytes >= LONGEST_HEAD_BYTES) {
                 return head;

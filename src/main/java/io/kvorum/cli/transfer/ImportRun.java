@@ -23,6 +23,7 @@ public final class ImportRun {
     private final Report report;
     private final Clock clock;
     private final Mode mode;
+    private final Lookups lookups;
     private final Patience patience;
     private Item readAhead;
     /** Why nothing more can be read; what came before is written first. */
@@ -43,11 +44,25 @@ public final class ImportRun {
         OVERWRITE,
         /** Writes only keys that have no value. */
         MISSING_ONLY,
+        /** Like {@link #MISSING_ONLY}, but where the cluster keeps siblings, a new value stands beside the old ones. */
+        AS_SIBLINGS,
         /** Writes nothing, and counts as {@link #MISSING_ONLY} would. */
         DRY_RUN
     }
 
+    /** Hears of each key that is read before it would be written. */
+    public interface Lookups {
+        Lookups IGNORED = (key, exists) -> {};
+
+        void found(String key, boolean exists);
+    }
+
     public ImportRun(Cluster cluster, Report report, Clock clock, Mode mode) {
+        this(cluster, report, clock, mode, Lookups.IGNORED);
+    }
+
+    public ImportRun(Cluster cluster, Report report, Clock clock, Mode mode, Lookups lookups) {
+        this.lookups = lookups;
         this.cluster = cluster;
         this.report = report;
         this.clock = clock;
@@ -89,24 +104,35 @@ public final class ImportRun {
     public void run(Items items) throws IOException {
         List<Item.Entry> batch = read(items);
         while (!batch.isEmpty()) {
-            boolean readsFirst = mode == Mode.MISSING_ONLY || mode == Mode.DRY_RUN;
-            List<String> requests = readsFirst ? gets(batch) : puts(batch);
-            Supplier<List<String>> coming = cluster.batch(requests);
-            List<Item.Entry> next = read(items);
-            List<ItemOutcome> outcomes = outcomes(requests, coming);
-            if (mode == Mode.DRY_RUN) {
-                keys += missing(batch, outcomes).size();
-            } else if (mode == Mode.MISSING_ONLY) {
-                create(missing(batch, outcomes));
-            } else {
-                judge(batch, outcomes);
-            }
+            batch = mode == Mode.AS_SIBLINGS ? addSiblings(batch, items) : write(batch, items);
             report.moved(keys);
-            batch = next;
         }
         if (broken != null) {
             throw broken;
         }
+    }
+
+    /** Returns the next batch. */
+    private List<Item.Entry> addSiblings(List<Item.Entry> batch, Items items) {
+        create(batch);
+        return read(items);
+    }
+
+    /** Returns the next batch, which is read meanwhile. */
+    private List<Item.Entry> write(List<Item.Entry> batch, Items items) {
+        boolean readsFirst = mode == Mode.MISSING_ONLY || mode == Mode.DRY_RUN;
+        List<String> requests = readsFirst ? gets(batch) : puts(batch);
+        Supplier<List<String>> coming = cluster.batch(requests);
+        List<Item.Entry> next = read(items);
+        List<ItemOutcome> outcomes = outcomes(requests, coming);
+        if (mode == Mode.DRY_RUN) {
+            keys += missing(batch, outcomes).size();
+        } else if (mode == Mode.MISSING_ONLY) {
+            create(missing(batch, outcomes));
+        } else {
+            judge(batch, outcomes);
+        }
+        return next;
     }
 
     private static List<String> puts(List<Item.Entry> batch) {
@@ -126,8 +152,10 @@ public final class ImportRun {
             ItemOutcome read = reads.get(i);
             if (read.is(FailureCode.NOT_FOUND)) {
                 missing.add(batch.get(i));
+                lookups.found(batch.get(i).key(), false);
             } else if (read.succeeded() || read.siblings()) {
                 existing++;
+                lookups.found(batch.get(i).key(), true);
             } else {
                 refuse(batch.get(i), read.reason());
             }
@@ -136,7 +164,7 @@ public final class ImportRun {
     }
 
     /**
-     * Writes keys that had no value a moment ago, without replacing one that has arrived since. A cluster that keeps siblings takes no
+     * Writes keys without replacing any value, even one that has only just arrived. A cluster that keeps siblings takes no
      * conditions and needs none, because there a write without a context replaces nothing.
      */
     private void create(List<Item.Entry> missing) {

@@ -50,6 +50,14 @@ final class TextSource {
                 : new BufferedInputStream(new Transcoded(source, encoding), 1 << 16);
     }
 
+    /** The first bytes, each as one character; the source stays at its beginning. */
+    static String head(BufferedInputStream source, int bytes) throws IOException {
+        source.mark(bytes);
+        String head = new String(source.readNBytes(bytes), StandardCharsets.ISO_8859_1);
+        source.reset();
+        return head;
+    }
+
     private static int[] first(BufferedInputStream source) throws IOException {
         source.mark(LONGEST_MARK);
         byte[] read = source.readNBytes(LONGEST_MARK);

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** {@code set-aside-<millis>.ndjson} receives the records of old files that the node does not serve. Used on the owner's loop. */
 public final class SetAsideFiles {
+    private static final Pattern NAME = Pattern.compile("set-aside-[0-9]+\\.ndjson");
+
     private final StoragePorts ports;
     private final SmallFiles files;
     private final Consumer<String> notices;
@@ -28,13 +31,18 @@ public final class SetAsideFiles {
         this.notices = notices;
     }
 
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
     /** Saves these records for the operator; {@code done} is as of {@link StorageEngine#replaceFile}. */
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";
-            notices.accept("This node's data is out of date: some of its values appear to have been deleted on the"
-                    + " other replicas, so they are being moved to " + asideFile
-                    + ". If you still need any of them, write them to the cluster again. Then delete the file");
+            notices.accept(
+                    "This node's data is out of date: some of its values appear to have been deleted on the"
+                            + " other replicas, so they are being moved to " + asideFile
+                            + ". List them with \"kvorum restore FILE --dry-run\", restore any that you still need, and then delete the file");
         }
         String name = asideFile;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
@@ -47,6 +55,8 @@ public final class SetAsideFiles {
 
     private void append(String name, byte[] lines) throws IOException {
         try (Disk.DiskFile file = ports.disk().open(name)) {
+            // The operator may have deleted the file meanwhile.
+            asideBytes = Math.min(asideBytes, file.size());
             // An earlier attempt may have left half a line on a full disk.
             file.truncate(asideBytes);
             file.write(asideBytes, ByteBuffer.wrap(lines));
