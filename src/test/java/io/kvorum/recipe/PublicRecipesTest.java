@@ -78,7 +78,7 @@ class PublicRecipesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"VERSION_0_3", "VERSION_0_4"})
+    @EnumSource(names = {"VERSION_0_3", "VERSION_0_4", "VERSION_0_5"})
     void a_session_of_the_release_is_found_and_written_again_the_same(Release release) throws IOException {
         JsonObject released = new JsonObject(Files.readString(release.files().resolve("vertx-session.json")));
         Value value = new Value(released.getBinary("value"), released.getString("contentType"));

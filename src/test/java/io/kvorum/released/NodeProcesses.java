@@ -83,6 +83,18 @@ final class NodeProcesses implements AutoCloseable {
         awaitSettled();
     }
 
+    /** Starts all founders with these settings in place of those of the same name. Later starts have the usual ones again. */
+    void startFoundersWith(Path jar, String... others) {
+        List<String> usual = List.copyOf(settings);
+        for (String other : others) {
+            settings.removeIf(setting -> setting.startsWith(other.substring(0, other.indexOf('=') + 1)));
+            settings.add(other);
+        }
+        startFounders(jar);
+        settings.clear();
+        settings.addAll(usual);
+    }
+
     /** Starts a founder again, or a new node that names all founders as its peers. */
     void start(Path jar, int number) {
         launch(jar, number);

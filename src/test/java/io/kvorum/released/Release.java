@@ -15,7 +15,8 @@ public enum Release {
     VERSION_0_1("91de7ba", "0.1.0", Level.RELEASED),
     VERSION_0_2("4588799", "0.2.0", Level.CONDITIONAL_WRITES),
     VERSION_0_3("950d0d0", "0.3.0", Level.PROMISE_FLOOR),
-    VERSION_0_4("69a770a", "0.4.0", Level.PROMISE_FLOOR);
+    VERSION_0_4("69a770a", "0.4.0", Level.PROMISE_FLOOR),
+    VERSION_0_5("dd0e708", "0.5.0", Level.RETRYABLE_WRITES);
 
     private static final String PROPERTY = "kvorum.released.jars";
 
@@ -86,6 +87,11 @@ public enum Release {
     /** Level 5 brought moves, the promise floor, watches, directories, add and take. */
     boolean knowsLevel5() {
         return level() >= Level.PROMISE_FLOOR.number();
+    }
+
+    /** Level 6 brought writes with ids, the purge horizon, and incarnations that advance while a node runs. */
+    boolean knowsLevel6() {
+        return level() >= Level.RETRYABLE_WRITES.number();
     }
 
     boolean hasDiskEngine() {

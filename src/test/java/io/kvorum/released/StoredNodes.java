@@ -34,6 +34,8 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
     /** The sets of {@link SampleKeys} in them. */
     static final List<String> SETS = List.of("before a restart: ", "after it: ");
 
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     StoredNodes(Release build, int nodes, boolean killed) {
         this(build, nodes, killed, false);
     }
@@ -50,15 +52,21 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
             if (onDisk) {
                 cluster.set("storage.engine=disk");
             }
+            if (build.knowsLevel6() && nodes > 1 && killed) {
+                purgeATombstone(cluster);
+            }
             cluster.startFounders(jar);
             List<NodeApi> apis = cluster.founders();
-            build.keys().write(SETS.get(0), apis);
+            writeSet(SETS.get(0), apis);
             if (build.knowsLevel5() && nodes > 1 && killed) {
                 moveAndPurge(cluster, scratch);
             }
             cluster.stopFounders();
             cluster.startFounders(jar);
-            build.keys().write(SETS.get(1), apis);
+            writeSet(SETS.get(1), apis);
+            if (build.knowsLevel6() && nodes > 1) {
+                awaitAdvance(cluster, scratch);
+            }
             if (killed) {
                 cluster.killFounders();
             } else {
@@ -68,13 +76,48 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
         pack(scratch.resolve(NodeProcesses.DATA));
     }
 
+    private void writeSet(String set, List<NodeApi> apis) {
+        build.keys().write(set, apis);
+        if (build.knowsLevel6()) {
+            WritesWithIds.write(set, apis.get(0));
+        }
+    }
+
+    /** Runs the nodes with short deadlines, because those bound how long a tombstone is kept at least. */
+    private void purgeATombstone(NodeProcesses cluster) {
+        String[] hurried = {
+            "quorum.timeoutMs=2000",
+            "quorum.peerTimeoutMs=1500",
+            "quorum.maxTimeoutMs=2000",
+            "clock.maxSkewMs=1000",
+            "tombstones.keepSeconds=36"
+        };
+        cluster.startFoundersWith(build.jar(), hurried);
+        String url = cluster.api(1).base() + "/kv/purged?w=all";
+        await().atMost(PATIENCE).until(() -> Http.put(url, "gone").status() == 200);
+        await().atMost(PATIENCE).until(() -> Http.delete(url).status() == 200);
+        await().atMost(PATIENCE).until(() -> cluster.founders().stream()
+                .allMatch(node -> node.fetch("purged").status() == 404));
+        cluster.stopFounders();
+    }
+
+    /** Writes until the incarnation of node1 advances. */
+    private static void awaitAdvance(NodeProcesses cluster, Path scratch) throws IOException {
+        Path lives = scratch.resolve(NodeProcesses.DATA).resolve("node1/lives.json");
+        String before = new JsonObject(Files.readString(lives)).getString("own");
+        await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            cluster.api(1).put("busy", "yes", "?w=all");
+            return !before.equals(new JsonObject(Files.readString(lives)).getString("own"));
+        });
+    }
+
     /** Leaves an elected layout and a promise floor in the files. Nodes purge a deleted reserved key only after a minute. */
     private void moveAndPurge(NodeProcesses cluster, Path scratch) {
         String layout = cluster.api(1).base() + "/cluster/layout";
         Http.Answer plan = LwwKeys.served(() -> Http.post(layout, JsonObject.of("w", nodes)));
         assertThat(plan.status()).as(plan.body()).isEqualTo(200);
         Path floor = scratch.resolve(NodeProcesses.DATA).resolve("node1/floor.json");
-        await().atMost(Duration.ofMinutes(5))
+        await().atMost(PATIENCE)
                 .until(() -> Files.exists(floor) && Http.get(layout).json().getValue("next") == null);
     }
 

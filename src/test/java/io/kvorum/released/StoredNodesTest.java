@@ -84,6 +84,9 @@ class StoredNodesTest {
             if (keys instanceof LwwKeys lww) {
                 StoredNodes.SETS.forEach(set -> lww.assertConditionsHold(set, apis.get(0), apis.get(apis.size() - 1)));
             }
+            if (stored.build().knowsLevel6()) {
+                StoredNodes.SETS.forEach(set -> WritesWithIds.assertNotAppliedAgain(set, apis.get(apis.size() - 1)));
+            }
             keys.write("today: ", apis);
             keys.assertFound("today: ", apis.get(0));
         }

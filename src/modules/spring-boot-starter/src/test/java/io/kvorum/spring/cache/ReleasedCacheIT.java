@@ -1,0 +1,82 @@
+package io.kvorum.spring.cache;
+
+import static io.kvorum.spring.SharedNode.KV;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.spring.ReleasedEntries;
+import java.io.IOException;
+import java.time.DayOfWeek;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
+
+/** The cache entries that the starter 0.5.0 wrote. They name the classes of their keys, so the nested classes here keep their names. */
+class ReleasedCacheIT {
+    /** Each has the value "value" and its index. */
+    private static final List<Object> KEYS = List.of(
+            "tea, green",
+            7,
+            new UUID(1, 2),
+            DayOfWeek.MONDAY,
+            "x".repeat(201),
+            SimpleKey.EMPTY,
+            new SimpleKey(1, null),
+            List.of(1L, 2L),
+            Set.of("b", "a"),
+            Map.of("a", 1),
+            new Product("tea", 2),
+            new Tenant(1));
+
+    private static final Cache CACHE = new KvorumCacheManager(
+                    KV, "dd0e708", CacheSerializer.java(List.of(), ReleasedCacheIT.class.getClassLoader()))
+            .getCache("prices");
+
+    record Product(String name, int size) {}
+
+    /** A key whose text omits its field. */
+    static final class Tenant {
+        final int id;
+
+        Tenant(int id) {
+            this.id = id;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Tenant tenant && id == tenant.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+
+        @Override
+        public String toString() {
+            return "tenant";
+        }
+    }
+
+    @BeforeAll
+    static void restore() throws IOException {
+        ReleasedEntries.restore("dd0e708", "spring-cache.json");
+    }
+
+    @Test
+    void every_entry_is_a_hit() {
+        assertThat(KEYS)
+                .allSatisfy(key -> assertThat(CACHE.get(key, String.class)).isEqualTo("value " + KEYS.indexOf(key)));
+        assertThat(CACHE.get("absent").get()).isNull();
+    }
+
+    @Test
+    void unequal_keys_with_the_same_text_are_misses() {
+        assertThat(List.of("7", 7L, "MONDAY", new SimpleKey(1L, 2L), List.of("a", "b"), new Tenant(2)))
+                .allSatisfy(key -> assertThat(CACHE.get(key)).isNull());
+    }
+}
