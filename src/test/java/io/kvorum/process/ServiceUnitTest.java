@@ -42,6 +42,13 @@ class ServiceUnitTest {
     }
 
     @Test
+    void the_node_waits_for_the_clock_and_for_the_volume_of_another_data_directory() throws IOException {
+        assertThat(Files.readAllLines(UNIT)).contains("After=time-sync.target");
+        assertThat(Files.readAllLines(Path.of("src/docs/operate/deploy.md")))
+                .containsSequence("[Unit]", "RequiresMountsFor=/srv/kvorum", "[Service]", "ReadWritePaths=/srv/kvorum");
+    }
+
+    @Test
     void the_request_log_cannot_make_journald_drop_audit_lines() throws IOException {
         assertThat(Files.readAllLines(UNIT)).contains("LogRateLimitIntervalSec=1s", "LogRateLimitBurst=1000000");
     }
