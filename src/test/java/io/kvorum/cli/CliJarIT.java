@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.kvorum.client.FakeHttpNode;
 import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged jar as a command: what only a process of its own can show. */
 @ExtendWith(VertxExtension.class)
+@NeedsPosix
 class CliJarIT {
     @TempDir
     private Path directory;

@@ -3,16 +3,15 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node in a process that may open few files. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class DescriptorsTest {
     @Test
     @Tag("long")

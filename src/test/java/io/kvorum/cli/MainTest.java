@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.FakeHttpNode;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -177,6 +178,7 @@ class MainTest extends CliTest {
     }
 
     @Test
+    @NeedsPosix
     void the_completion_script_is_valid_bash_and_knows_the_commands(@TempDir Path directory) throws Exception {
         Outcome completion = run("completion").succeeded();
         assertThat(completion.out()).contains("kvorum", "cluster", "owners", "--raw-value", "--check-config");

@@ -14,6 +14,7 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.failure.Outcome;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
@@ -33,8 +34,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +41,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 
 /** The commands against a whole node that requires TLS and has accounts. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class SecuredCommandsTest extends CliTest {
     @TempDir
     private static Path directory;

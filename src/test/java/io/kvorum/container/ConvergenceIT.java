@@ -3,6 +3,7 @@ package io.kvorum.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.NodeApi.Answer;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that fall behind: frozen, cut off, or back from the dead without what they missed. Reads bring them up to date. */
 @Tag("long")
+@NeedsPosix
 class ConvergenceIT {
     private static final int KEYS = 10;
     private KvorumCluster cluster;

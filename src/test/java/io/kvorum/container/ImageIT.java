@@ -3,6 +3,7 @@ package io.kvorum.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import io.kvorum.testing.NeedsPosix;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 
+@NeedsPosix
 class ImageIT {
     private static final Duration LONGEST = Duration.ofMinutes(1);
 

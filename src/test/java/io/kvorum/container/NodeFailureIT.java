@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.LastWrites;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.NodeApi.Answer;
 import io.kvorum.testing.Writers;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that die or stop: what goes on, what is refused, and that nothing acknowledged is lost. */
 @Tag("long")
+@NeedsPosix
 class NodeFailureIT {
     private KvorumCluster cluster;
 

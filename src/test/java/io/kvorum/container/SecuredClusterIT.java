@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HealthCheck;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.MadeCertificates;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import io.kvorum.testing.SteadyClients;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three containers with TLS and accounts, with the settings and the health check of deploy/compose.secure.yaml. */
 @Tag("long")
+@NeedsPosix
 class SecuredClusterIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<Integer> ALL = List.of(1, 2, 3);

@@ -7,6 +7,7 @@ import io.kvorum.released.LwwKeys;
 import io.kvorum.released.Release;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.Build;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * two of three nodes up, W=2 and R=2 every request that reaches a running node must be answered, and nothing is lost.
  */
 @Tag("released")
+@NeedsPosix
 class RollingUpgradeIT {
     private static final int HIGHEST = Build.running("").highest().number();
     private static final int CLIENTS = 3;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.released.Release;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application with a pom of its own, in src/test/application, that depends on Kvorum as installed. */
+@NeedsPosix
 class ApplicationIT {
     private static final Path PROJECT =
             Path.of(System.getProperty("kvorum.basedir", "")).toAbsolutePath();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.testing.MadeCertificates;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import io.kvorum.testing.SteadyClients;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes under load go through the steps of operate/securing.md, with the commands, settings and checks that stand there. */
 @Tag("long")
+@NeedsPosix
 class ChangeOverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

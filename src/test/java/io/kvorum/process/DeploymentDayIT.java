@@ -16,6 +16,7 @@ import io.kvorum.testing.FakeNameServer;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsLoopbackAliases;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @NeedsLoopbackAliases
+@NeedsPosix
 class DeploymentDayIT {
     private static final LockOptions BRIEF =
             LockOptions.DEFAULT.lease(Duration.ofSeconds(3)).margin(Duration.ofSeconds(1));

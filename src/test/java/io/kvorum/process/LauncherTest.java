@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,12 +16,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What bin/kvorum asks of Java. A script stands in for the JVM; .ci/distribution runs a real one. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class LauncherTest {
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
 

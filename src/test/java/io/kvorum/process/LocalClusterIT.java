@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script that starts three nodes for people who try Kvorum. */
+@NeedsPosix
 class LocalClusterIT {
     @TempDir
     private Path directory;

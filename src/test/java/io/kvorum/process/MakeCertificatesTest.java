@@ -3,6 +3,7 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.MadeCertificates;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.Program;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@NeedsPosix
 class MakeCertificatesTest {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";

@@ -3,6 +3,7 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk node runs out of file descriptors while RocksDB flushes, which leaves that instance read-only for good. */
 @Tag("long")
+@NeedsPosix
 class NoDescriptorsIT {
     private static final String LARGE = "x".repeat(100_000);
 

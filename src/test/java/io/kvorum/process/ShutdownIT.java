@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.LastWrites;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi.Answer;
 import io.kvorum.testing.Writers;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@NeedsPosix
 class ShutdownIT {
     @TempDir
     private Path directory;

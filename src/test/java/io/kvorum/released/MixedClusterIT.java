@@ -11,6 +11,7 @@ import io.kvorum.config.BuildVersion;
 import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of a released build and of today's are members of one cluster: so does everybody upgrade, one node after the other. */
 @Tag("released")
+@NeedsPosix
 class MixedClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int RACES = 30;
@@ -214,6 +216,10 @@ class MixedClusterIT {
                         .containsExactly("invalid_request", "level_not_reached");
                 assertAddsAndTakesAreRefused(cluster.api(1), "invalid_request");
                 assertAddsAndTakesAreRefused(cluster.api(2), "level_not_reached");
+            }
+            if (release.knowsLevel6()) {
+                WritesWithIds.assertAnsweredAgain("ids one: ", cluster.api(1), cluster.api(2));
+                WritesWithIds.assertAnsweredAgain("ids two: ", cluster.api(2), cluster.api(1));
             }
             assertCommandsWork(cluster, release, released, 2);
             assertCommandsWork(cluster, release, today, 1);

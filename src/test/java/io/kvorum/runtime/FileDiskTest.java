@@ -11,6 +11,7 @@ import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.testing.DiskContract;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,12 +94,14 @@ class FileDiskTest extends DiskContract {
     }
 
     @Test
+    @NeedsPosix
     void without_a_descriptor_no_file_is_created_and_the_directory_is_synced_all_the_same() throws Exception {
         assertThat(greedy("C")).endsWith("synced without it");
     }
 
     @Test
     @Tag("long")
+    @NeedsPosix
     void what_went_wrong_is_known_in_the_language_of_the_system_too() throws Exception {
         Process made = new ProcessBuilder(
                         "sh", "-c", "localedef -i de_DE -f UTF-8 \"$0\"/de_DE.UTF-8", temporary.toString())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.testing.Configs;
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ class NamedFileTest {
     }
 
     @Test
+    @NeedsPosix
     void the_command_in_the_warning_mends_the_file() throws Exception {
         Path file = Files.writeString(directory.resolve("it's $a key"), "s");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

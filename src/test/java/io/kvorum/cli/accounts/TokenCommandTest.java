@@ -11,6 +11,7 @@ import io.kvorum.access.Tokens;
 import io.kvorum.cli.CliTest;
 import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.failure.Outcome;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,13 +24,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class TokenCommandTest extends CliTest {
     @TempDir
     private Path directory;

@@ -22,6 +22,7 @@ import io.kvorum.client.ListOptions;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -53,8 +54,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -371,7 +370,7 @@ class TransferCommandsTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @NeedsPosix
     void new_files_are_for_their_owner_alone_and_replaced_ones_keep_their_mode() throws IOException {
         nodes.start(3);
         kvorum("put", "a", "secret").succeeded();

@@ -2,16 +2,15 @@ package io.kvorum.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class FileReplacementTest {
     @TempDir
     private Path directory;

@@ -14,6 +14,7 @@ import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.LockOptions;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.OneNode;
 import io.kvorum.testing.Program;
 import io.kvorum.version.Value;
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands under the lock write to files, because their streams are those of this process. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsPosix
 class LockCommandTest extends CliTest {
     @TempDir
     private static Path directory;

@@ -11,6 +11,7 @@ import io.kvorum.cli.terminal.ReaderGoneException;
 import io.kvorum.client.FakeWatchNode;
 import io.kvorum.client.FakeWatchNode.Call;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -28,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,7 +103,7 @@ class WatchCommandTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @NeedsPosix
     void the_command_gets_keys_and_values_as_data_and_one_that_fails_ends_nothing(@TempDir Path directory)
             throws IOException {
         Path log = directory.resolve("log");
@@ -125,7 +124,7 @@ class WatchCommandTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @NeedsPosix
     void a_command_that_is_missing_ends_the_watch_although_it_leaves_a_large_value_unread() {
         Supplier<Outcome> watch = kvorum("watch", "--state", "--exec", "/no/such/program 2> /dev/null");
         node.next().resync("0").put("a", "1", "x".repeat(200_000));
