@@ -8,7 +8,6 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,14 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.beans.BeanUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Turns cache keys into text that is the same on every server. Composite keys are taken apart, because their {@code toString} gives
@@ -37,46 +35,61 @@ final class CacheKeys {
     /** At three bytes a character, this leaves room for the prefix in a key of 1,024 bytes. */
     private static final int LONGEST_TEXT = 200;
 
-    /** Bounds the walk through the fields of a key, which may be an entity with many relations. */
-    private static final int MAX_FIELDS = 200;
-
     private static final Comparator<CacheKey> ORDER =
-            Comparator.comparing(CacheKey::text).thenComparing(CacheKey::types).thenComparing(CacheKey::hashes);
-    private static final ClassValue<Boolean> HAS_TO_STRING = overrides("toString");
-    private static final ClassValue<Boolean> HAS_HASH_CODE = overrides("hashCode");
+            Comparator.comparing(CacheKey::text).thenComparing(CacheKey::types).thenComparing(CacheKey::fields);
+    private static final ClassValue<Boolean> HAS_TO_STRING = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
+        }
+    };
 
-    private CacheKeys() {}
+    private final Function<Object, String> fieldsOf;
+
+    private CacheKeys(Function<Object, String> fieldsOf) {
+        this.fieldsOf = fieldsOf;
+    }
 
     /** Without the escapes, clearing the cache "a" would also clear "a:b". */
     static String prefix(String namespace, String cacheName) {
         return "spring-cache:" + escape(namespace, "%:") + ":" + escape(cacheName, "%:") + ":";
     }
 
-    /** Throws {@link IllegalArgumentException} for a key that has no text. */
+    /** Throws {@link IllegalArgumentException} for a key that has no text, or whose fields cannot be read. */
     static CacheKey of(Object key) {
+        return new CacheKeys(KeyFields::of).whole(key);
+    }
+
+    /** Enough for an eviction, which must also reach the entries of equal keys whose fields can be read. */
+    static CacheKey withoutFields(Object key) {
+        return new CacheKeys(part -> "").whole(key);
+    }
+
+    private CacheKey whole(Object key) {
         CacheKey whole = describe(key);
         return whole.text().length() <= LONGEST_TEXT ? whole : whole.withText("%sha256-" + sha256(whole.text()));
     }
 
-    private static CacheKey describe(Object key) {
+    private CacheKey describe(Object key) {
         if (key == null) {
-            return new CacheKey("%null", "null", "", "", false);
+            return new CacheKey("%null", "null", "", false);
         } else if (key instanceof SimpleKey) {
-            return container("arguments", elements(new DirectFieldAccessor(key).getPropertyValue("params")));
+            return container(key, "arguments", elements(new DirectFieldAccessor(key).getPropertyValue("params")));
         } else if (key instanceof Set<?> set) {
-            return container("set", set.stream().map(CacheKeys::describe).sorted(ORDER));
+            return container(key, "set", set.stream().map(this::describe).sorted(ORDER));
         } else if (key instanceof Collection<?> collection) {
             return container(
+                    key,
                     key instanceof List ? "list" : className(key),
-                    collection.stream().map(CacheKeys::describe));
+                    collection.stream().map(this::describe));
         } else if (key instanceof Map<?, ?> map) {
-            return container("map", map.entrySet().stream().map(CacheKeys::pair).sorted(ORDER));
+            return container(key, "map", map.entrySet().stream().map(this::pair).sorted(ORDER));
         } else if (key instanceof Optional<?> optional) {
-            return container("optional", optional.stream().map(CacheKeys::describe));
+            return container(key, "optional", optional.stream().map(this::describe));
         } else if (key.getClass().isArray()) {
-            return container(key instanceof Object[] ? "array" : className(key), elements(key));
+            return container(key, key instanceof Object[] ? "array" : className(key), elements(key));
         } else if (SerializableUnpaged.replaces(key)) {
-            return container("unpaged", Stream.of(describe(SerializableUnpaged.sortOf(key))));
+            return join("unpaged", List.of(describe(SerializableUnpaged.sortOf(key))), true);
         } else if (key instanceof Record) {
             DirectFieldAccessor fields = new DirectFieldAccessor(key);
             List<CacheKey> parts = Stream.of(key.getClass().getRecordComponents())
@@ -85,36 +98,54 @@ final class CacheKeys {
             CacheKey joined = join("record", parts, parts.stream().anyMatch(CacheKey::hasContainer));
             return joined.withText(key.getClass().getName() + joined.text());
         }
+        return new CacheKey(text(key), type(key), fieldsOf.apply(key), false);
+    }
+
+    /** The class and text of a value that is not taken apart. It contains no bracket or comma. */
+    static String typedText(Object value) {
+        return (value instanceof Enum<?> constant ? constant.getDeclaringClass().getName() : className(value)) + ":"
+                + text(value);
+    }
+
+    private static String text(Object key) {
         String raw = scalar(key);
-        String text = raw.isEmpty() ? "%empty" : escape(raw, "%[],");
-        return isOfJdk(key.getClass()) || key instanceof Enum || !HAS_HASH_CODE.get(key.getClass())
-                ? new CacheKey(text, type(key), "", "", false)
-                : new CacheKey(text, type(key), key.hashCode() + ",", fields(key), false);
+        return raw.isEmpty() ? "%empty" : escape(raw, "%[],");
     }
 
-    private static Stream<CacheKey> elements(Object array) {
-        return Arrays.stream(ObjectUtils.toObjectArray(array)).map(CacheKeys::describe);
+    private Stream<CacheKey> elements(Object array) {
+        return Arrays.stream(ObjectUtils.toObjectArray(array)).map(this::describe);
     }
 
-    private static CacheKey pair(Map.Entry<?, ?> entry) {
+    private CacheKey pair(Map.Entry<?, ?> entry) {
         return describe(Arrays.asList(entry.getKey(), entry.getValue()));
     }
 
-    private static CacheKey container(String kind, Stream<CacheKey> parts) {
-        return join(kind, parts.toList(), true);
+    private CacheKey container(Object key, String kind, Stream<CacheKey> parts) {
+        CacheKey joined = join(kind, parts.toList(), true);
+        return comparesOnlyElements(key.getClass())
+                ? joined
+                : new CacheKey(joined.text(), joined.types(), joined.fields() + fieldsOf.apply(key), true);
+    }
+
+    /** An application's own collection may also compare a field, such as its owner. */
+    private static boolean comparesOnlyElements(Class<?> type) {
+        if (KeyFields.isOfJdk(type) || type.isArray() || type == SimpleKey.class) {
+            return true;
+        }
+        Class<?> comparing = ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass();
+        return comparing != Object.class && KeyFields.isOfJdk(comparing);
     }
 
     private static CacheKey join(String kind, List<CacheKey> parts, boolean hasContainer) {
         return new CacheKey(
                 bracket(parts.stream().map(CacheKey::text)),
                 kind + bracket(parts.stream().map(CacheKey::types)),
-                parts.stream().map(CacheKey::hashes).collect(Collectors.joining()),
                 parts.stream().map(CacheKey::fields).collect(Collectors.joining()),
                 hasContainer);
     }
 
     /** For the JDK classes whose {@code toString} loses something, the result also has what was lost. */
-    private static String type(Object key) {
+    private String type(Object key) {
         if (key instanceof Enum<?> constant) {
             return constant.getDeclaringClass().getName();
         } else if (key instanceof Date && key.getClass() != Date.class) {
@@ -129,57 +160,10 @@ final class CacheKeys {
     }
 
     /** A proxy counts as the class that it extends, because its generated name differs between servers. */
-    private static String className(Object key) {
+    static String className(Object key) {
         Class<?> type = ClassUtils.getUserClass(key);
         boolean isProxy = Proxy.isProxyClass(type) || type.getName().contains("$HibernateProxy");
         return (isProxy ? type.getSuperclass() : type).getName();
-    }
-
-    /** Reads fields directly, because a getter of an entity could query the database. */
-    private static String fields(Object key) {
-        List<Object> found = new ArrayList<>(List.of(key));
-        List<String> values = new ArrayList<>();
-        for (int i = 0; i < Math.min(found.size(), MAX_FIELDS); i++) {
-            Object next = found.get(i);
-            if (next == null || BeanUtils.isSimpleValueType(next.getClass())) {
-                values.add(escape(String.valueOf(next), "%[],"));
-            } else {
-                members(next).limit(MAX_FIELDS).forEach(found::add);
-                values.add("%" + found.size());
-            }
-        }
-        return bracket(values.stream());
-    }
-
-    private static Stream<?> members(Object object) {
-        if (object.getClass().isArray()) {
-            return Arrays.stream(ObjectUtils.toObjectArray(object));
-        } else if (!isOfJdk(object.getClass())) {
-            List<Object> members = new ArrayList<>();
-            ReflectionUtils.doWithFields(
-                    object.getClass(),
-                    field -> members.add(field.get(object)),
-                    field -> JavaCacheSerializer.isStoredData(field) && field.trySetAccessible());
-            return members.stream();
-        } else if (object instanceof Map<?, ?> map) {
-            return Stream.of(map.keySet(), map.values());
-        } else if (object instanceof Optional<?> optional) {
-            return optional.stream();
-        }
-        return object instanceof Collection<?> collection ? collection.stream() : Stream.of(object.toString());
-    }
-
-    private static boolean isOfJdk(Class<?> type) {
-        return type.getName().startsWith("java.");
-    }
-
-    private static ClassValue<Boolean> overrides(String method) {
-        return new ClassValue<>() {
-            @Override
-            protected Boolean computeValue(Class<?> type) {
-                return ClassUtils.getMethod(type, method).getDeclaringClass() != Object.class;
-            }
-        };
     }
 
     private static String scalar(Object key) {

@@ -40,7 +40,7 @@ record CacheSlot(CacheKey key, String primaryEtag) {
     }
 
     Value wrap(byte[] bytes) {
-        return Value.ofBytes(bytes, "application/octet-stream" + owner() + hashes() + fields());
+        return Value.ofBytes(bytes, "application/octet-stream" + owner() + fields());
     }
 
     /** Empty unless the entry belongs to the key. */
@@ -51,18 +51,16 @@ record CacheSlot(CacheKey key, String primaryEtag) {
 
     private boolean matches(String contentType) {
         if (!contentType.contains(TYPES)) {
-            // 0.4.0 wrote the entry, and it confused argument lists and all kinds of collections.
-            return !isOverflow() && !key.hasContainer();
+            // 0.4.0 wrote the entry, and it confused argument lists, all kinds of collections, and objects that print
+            // alike.
+            return !isOverflow() && !key.hasContainer() && key.fields().isEmpty();
         }
-        return contentType.contains(owner()) && (contentType.contains(hashes()) || contentType.contains(fields()));
+        // 0.5.0 put hash codes between the two, and digested only some fields. Such entries are misses.
+        return contentType.endsWith(owner() + fields());
     }
 
     private String owner() {
         return TYPES + digest(key.types()) + (isOverflow() ? ";primary=" + digest(primaryEtag) : "");
-    }
-
-    private String hashes() {
-        return key.hashes().isEmpty() ? "" : ";hashes=" + digest(key.hashes());
     }
 
     private String fields() {

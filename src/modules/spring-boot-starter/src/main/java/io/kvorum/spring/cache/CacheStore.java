@@ -49,7 +49,12 @@ final class CacheStore {
     private volatile boolean hasMixedTypes;
 
     /** An empty value is a delete. */
-    private record Write(Optional<byte[]> value, boolean isSent, CompletableFuture<Void> done) {}
+    private record Write(CacheKey key, Optional<byte[]> value, boolean isSent, CompletableFuture<Void> done) {
+        /** Another key of the same slot is about to lose its entry. */
+        Optional<byte[]> valueOf(CacheKey reader) {
+            return reader.equals(key) ? value : Optional.empty();
+        }
+    }
 
     CacheStore(Kvorum kv, String prefix, Duration ttl, CacheLog log) {
         this.kv = kv;
@@ -66,9 +71,9 @@ final class CacheStore {
         if (clears.get() > 0) {
             return Optional.empty();
         }
-        Write write = pending.get(key);
+        Write write = pending.get(key.withoutFields());
         if (write != null) {
-            return write.value();
+            return write.valueOf(key);
         }
         Optional<Entry> primary = kv.getEntry(prefix + key.text());
         CacheSlot slot = slot(key, primary);
@@ -79,9 +84,9 @@ final class CacheStore {
         if (clears.get() > 0) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Write write = pending.get(key);
+        Write write = pending.get(key.withoutFields());
         if (write != null) {
-            return CompletableFuture.completedFuture(write.value());
+            return CompletableFuture.completedFuture(write.valueOf(key));
         }
         return kv.async()
                 .getEntry(prefix + key.text())
@@ -120,7 +125,7 @@ final class CacheStore {
 
     /** Atomic among all servers. It replaces an entry that the reader cannot read, and the result is empty when it has written. */
     <T> Optional<T> putIfAbsent(CacheKey key, byte[] value, Function<byte[], Optional<T>> reader) {
-        Futures.join(settled(Stream.ofNullable(pending.get(key))));
+        Futures.join(settled(Stream.ofNullable(pending.get(key.withoutFields()))));
         for (int attempt = 1; ; attempt++) {
             ReadOptions linearizable = ReadOptions.DEFAULT.linearizable();
             Optional<Entry> primary = kv.getEntry(prefix + key.text(), linearizable);
@@ -147,23 +152,28 @@ final class CacheStore {
     /** An empty value deletes the entry. */
     CompletableFuture<Void> write(CacheKey key, Optional<byte[]> value) {
         Write write = pending.compute(
-                key,
+                key.withoutFields(),
                 (unused, last) -> new Write(
-                        value, last == null, last == null || last.isSent() ? new CompletableFuture<>() : last.done()));
+                        key,
+                        value,
+                        last == null,
+                        last == null || last.isSent() ? new CompletableFuture<>() : last.done()));
         if (write.isSent()) {
-            send(key, write);
+            send(write);
         }
         return write.done().copy();
     }
 
-    private void send(CacheKey key, Write write) {
+    private void send(Write write) {
         CompletableFuture.completedStage(write.value())
-                .thenCompose(value -> request(key, value))
+                .thenCompose(value -> request(write.key(), value))
                 .whenComplete((nothing, failure) -> {
                     Write next = pending.compute(
-                            key, (unused, last) -> last.isSent() ? null : new Write(last.value(), true, last.done()));
+                            write.key().withoutFields(),
+                            (unused, last) ->
+                                    last.isSent() ? null : new Write(last.key(), last.value(), true, last.done()));
                     if (next != null) {
-                        send(key, next);
+                        send(next);
                     }
                     if (failure == null) {
                         write.done().complete(null);

@@ -50,7 +50,7 @@ final class JavaCacheSerializer implements CacheSerializer {
     }
 
     /** The JDK keeps its serialized forms compatible, and servers on different JDKs should share their entries. */
-    static boolean isStoredData(Field field) {
+    private static boolean isStoredData(Field field) {
         return !Modifier.isStatic(field.getModifiers())
                 && !Modifier.isTransient(field.getModifiers())
                 && !field.getDeclaringClass().getName().startsWith("java.");

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
@@ -34,7 +35,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
     private final CacheStore store;
     private final CacheSerializer serializer;
 
-    /** The running loads of {@code sync=true}. A write removes the load of its key, whose result is then too old to be stored. */
+    /** The running loads of {@code sync=true}. A write removes the loads of its slot, whose results are then too old to be stored. */
     private final Map<CacheKey, Load> loads = new ConcurrentHashMap<>();
 
     /** The thread is null for an asynchronous load. */
@@ -63,21 +64,21 @@ final class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     protected Object lookup(Object key) {
-        return hitOrNull(usable(key).flatMap(store::read));
+        return hitOrNull(usable(key, CacheKeys::of).flatMap(store::read));
     }
 
     @Override
     public CompletableFuture<ValueWrapper> retrieve(Object key) {
-        return usable(key)
+        return usable(key, CacheKeys::of)
                 .map(store::readAsync)
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
                 .thenApply(bytes -> toValueWrapper(hitOrNull(bytes)));
     }
 
     /** Empty for a key under which nothing can be stored. */
-    private static Optional<CacheKey> usable(Object key) {
+    private static Optional<CacheKey> usable(Object key, Function<Object, CacheKey> describe) {
         try {
-            return Optional.of(CacheKeys.of(key));
+            return Optional.of(describe.apply(key));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -191,10 +192,18 @@ final class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, Object value) {
-        usableOrWarn(key).ifPresent(cacheKey -> {
-            loads.remove(cacheKey);
-            finish(write(cacheKey, encodeOrWarn(value)));
-        });
+        usableOrWarn(key)
+                .ifPresentOrElse(
+                        cacheKey -> {
+                            forgetLoads(cacheKey.withoutFields());
+                            finish(write(cacheKey, encodeOrWarn(value)));
+                        },
+                        () -> evict(key));
+    }
+
+    /** Equal keys may differ in their fields. There are no more loads than callers, so the search is short. */
+    private void forgetLoads(CacheKey withoutFields) {
+        loads.keySet().removeIf(loading -> loading.withoutFields().equals(withoutFields));
     }
 
     /** Throws for what cannot be cached, because null would tell every caller that it came first. */
@@ -209,8 +218,8 @@ final class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     public void evict(Object key) {
-        usable(key).ifPresent(cacheKey -> {
-            loads.remove(cacheKey);
+        usable(key, CacheKeys::withoutFields).ifPresent(cacheKey -> {
+            forgetLoads(cacheKey);
             finish(store.write(cacheKey, Optional.empty()).thenRun(removals::increment));
         });
     }

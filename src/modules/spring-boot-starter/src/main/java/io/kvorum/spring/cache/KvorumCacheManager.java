@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.util.Assert;
@@ -22,6 +24,8 @@ import org.springframework.util.ClassUtils;
  * class is thread-safe.
  */
 public final class KvorumCacheManager implements CacheManager {
+    private static final Logger LOG = LoggerFactory.getLogger(KvorumCacheManager.class);
+
     private final Kvorum kv;
     private final String namespace;
     private final CacheSerializer serializer;
@@ -98,6 +102,7 @@ public final class KvorumCacheManager implements CacheManager {
 
     private synchronized Cache create(String name) {
         if (!decorated.containsKey(name)) {
+            warnOfSimilarNames(name);
             CacheLog log = new CacheLog(name);
             CacheStore store =
                     new CacheStore(kv, CacheKeys.prefix(namespace, name), ttls.getOrDefault(name, defaultTtl), log);
@@ -107,6 +112,24 @@ public final class KvorumCacheManager implements CacheManager {
             listeners.forEach(listener -> listener.accept(cache));
         }
         return decorated.get(name);
+    }
+
+    /** Spring Boot lowercases the name of a cache in an environment variable, and drops special characters from one in a property. */
+    private void warnOfSimilarNames(String name) {
+        for (String other : ttls.keySet()) {
+            if (!ttls.containsKey(name) && letters(other).equalsIgnoreCase(letters(name))) {
+                LOG.warn(
+                        "The time to live of the cache \"{}\" does not apply to the cache \"{}\", because names must match"
+                                + " exactly. Set kvorum.cache.caches[{}].time-to-live",
+                        other,
+                        name,
+                        name);
+            }
+        }
+    }
+
+    private static String letters(String name) {
+        return name.replaceAll("[^\\p{L}\\p{N}]", "");
     }
 
     @Override

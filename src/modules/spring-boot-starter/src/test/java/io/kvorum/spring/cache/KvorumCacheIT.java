@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.Operation;
+import io.kvorum.api.Value;
 import io.kvorum.embedded.KvorumNode;
 import io.kvorum.spring.ReleasedEntries;
 import io.kvorum.spring.SharedNode;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
 import java.net.URI;
+import java.nio.IntBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
@@ -385,44 +387,92 @@ class KvorumCacheIT {
         assertThat(cache.get(List.of())).isNull();
     }
 
-    static final class Query {
-        final int tenant;
-        String traceId;
+    @Test
+    void keys_with_the_same_text_and_hash_code_find_only_their_own_entries() {
+        cache.put(new Customer(1), "tea");
 
-        /** Imitates a hash code that differs between JVMs. */
-        transient int hashSeed;
+        assertThat(cache.get(new Customer(2))).isNull();
+        assertThat(onAnotherServer("prices").get(new Customer(1), String.class)).isEqualTo("tea");
+    }
 
-        Query(int tenant) {
-            this.tenant = tenant;
-        }
+    @Test
+    void keys_with_the_same_text_and_hash_code_share_no_load() {
+        CompletableFuture<String> load = new CompletableFuture<>();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<String> first = cache.retrieve(new Customer(1), () -> {
+            begun.complete(null);
+            return load;
+        });
+        begun.join();
 
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Query query && tenant == query.tenant && hashSeed == query.hashSeed;
-        }
+        assertThat(cache.retrieve(new Customer(2), () -> CompletableFuture.completedFuture("coffee")))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo("coffee");
+        load.complete("tea");
+        assertThat(first.join()).isEqualTo("tea");
+    }
 
-        @Override
-        public int hashCode() {
-            return tenant + hashSeed;
-        }
+    @Test
+    void write_under_way_is_seen_by_its_own_key_alone() {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        try (Kvorum slow = Kvorum.builder()
+                .endpoints(SharedNode.NODE.url())
+                .listener((call, took, failure) -> answers.join())
+                .build()) {
+            CacheStore store = new CacheStore(slow, key("prices:"), Duration.ZERO, new CacheLog("prices"));
+            CacheKey first = CacheKeys.of(new Customer(1));
+            CacheKey second = CacheKeys.of(new Customer(2));
+            CompletableFuture<Void> written;
+            try {
+                CompletableFuture<Void> unused = store.write(first, Optional.of(new byte[] {1}));
+                written = store.write(second, Optional.of(new byte[] {2}));
 
-        @Override
-        public String toString() {
-            return "query";
+                assertThat(store.readAsync(first)).isCompletedWithValue(Optional.empty());
+            } finally {
+                answers.complete(null);
+            }
+
+            written.join();
+            assertThat(store.read(first)).isEmpty();
+            assertThat(store.read(second).orElseThrow()).containsExactly(2);
         }
     }
 
     @Test
-    void key_whose_text_omits_a_field_finds_only_the_entry_of_an_equal_key() {
-        cache.put(new Query(1), "tea");
-        Query traced = new Query(1);
-        traced.traceId = "a";
-        Query inAnotherJvm = new Query(1);
-        inAnotherJvm.hashSeed = 100;
+    void eviction_reaches_the_entry_and_load_of_an_equal_key_with_other_fields() {
+        Customer traced = new Customer(1);
+        traced.extra = "trace";
+        Customer unreadable = new Customer(1);
+        unreadable.extra = IntBuffer.allocate(1);
 
-        assertThat(cache.get(new Query(2))).isNull();
-        assertThat(cache.get(traced, String.class)).isEqualTo("tea");
-        assertThat(cache.get(inAnotherJvm, String.class)).isEqualTo("tea");
+        cache.put(new Customer(1), "old");
+        cache.evict(unreadable);
+        assertThat(cache.get(new Customer(1))).isNull();
+
+        cache.get(new Customer(1), () -> {
+            cache.evict(traced);
+            return "old";
+        });
+        assertThat(cache.get(new Customer(1))).isNull();
+    }
+
+    @Test
+    void entry_that_a_released_server_wrote_for_an_object_is_a_miss() {
+        cache.put(new Customer(1), "tea");
+        Value stored = KV.getEntry(key("prices:Ada")).orElseThrow().value();
+        String type = stored.contentType().orElseThrow();
+
+        // As 0.5.0 wrote it for keys with and without a hashCode, and as 0.4.0 did.
+        for (String released : List.of(
+                type.replace(";fields=", ";hashes=0123456789abcdef;fields="),
+                type.replaceFirst(";fields=.*", ""),
+                "application/octet-stream")) {
+            KV.put(key("prices:Ada"), Value.ofBytes(stored.bytes(), released));
+
+            assertThat(cache.get(new Customer(1))).isNull();
+            assertThat(cache.putIfAbsent(new Customer(1), "coffee")).isNull();
+            assertThat(cache.get(new Customer(1), String.class)).isEqualTo("coffee");
+        }
     }
 
     @Test
