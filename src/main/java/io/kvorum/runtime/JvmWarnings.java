@@ -79,7 +79,7 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
                             why -> warnings.add("The JVM flag " + shown(argument) + " has no effect because " + why));
         }
         for (String variable : SCRIPT_VARIABLES) {
-            if (Stream.of(environment.getOrDefault(variable, "").split("\\s+"))
+            if (Stream.of(environment.getOrDefault(variable, "").split("\\s+", -1))
                     .anyMatch(word -> word.matches("-[XD][^\"']*") && !arguments.contains(word))) {
                 warnings.add("The environment variable " + variable + " has no effect because the JVM does not read"
                         + " it. Use JDK_JAVA_OPTIONS, or KVORUM_JAVA_OPTS with bin/kvorum.");

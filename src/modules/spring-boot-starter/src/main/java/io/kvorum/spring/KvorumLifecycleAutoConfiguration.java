@@ -25,8 +25,19 @@ public final class KvorumLifecycleAutoConfiguration {
     }
 
     @Bean
-    IgnoredSettings kvorumIgnoredSettings(ApplicationContext context) {
+    IgnoredSettings kvorumIgnoredSettings(ConfigurableApplicationContext context) {
         return new IgnoredSettings(context);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.context.environment.EnvironmentChangeEvent")
+    static class WithSpringCloud {
+        /** Not lazy, because it must see the properties before the first refresh. */
+        @Bean
+        @Lazy(false)
+        RefreshedProperties kvorumRefreshedProperties(ApplicationContext context) {
+            return new RefreshedProperties(context);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

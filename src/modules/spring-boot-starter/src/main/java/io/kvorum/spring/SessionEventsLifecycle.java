@@ -5,6 +5,8 @@ import io.kvorum.spring.session.SessionEvents;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEvent;
@@ -20,6 +22,9 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** Publishes session events while the application runs. They cost a watch and memory, so by default only if somebody listens. */
 final class SessionEventsLifecycle implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionEventsLifecycle.class);
+    private static final String MAX_MEMORY = "kvorum.session.events.max-memory";
+
     /** Spring Session always declares this listener, which passes events on to the HttpSessionListener beans. */
     private static final String SERVLET_ADAPTER =
             "org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter";
@@ -40,6 +45,11 @@ final class SessionEventsLifecycle implements SmartLifecycle {
             running = context.getBeanProvider(ConfigurableSessionRepository.class).stream()
                     .map(repository -> repository.publishEvents(context, events.maxMemory()))
                     .toList();
+        } else if (context.getEnvironment().containsProperty(MAX_MEMORY)) {
+            LOG.warn(
+                    "{} has no effect because session events are off. Add a listener, or set"
+                            + " kvorum.session.events.enabled=true",
+                    MAX_MEMORY);
         }
     }
 

@@ -32,7 +32,7 @@ public interface ConfigurableSessionRepository {
 
     /**
      * Encrypts ids and attributes with the first secret, and decrypts them with any. Unencrypted sessions remain
-     * readable.
+     * readable. The secrets may also change while requests are being served.
      *
      * @param secrets random strings of at least 32 characters. If the first is {@code none}, the repository only
      *     decrypts

@@ -31,7 +31,7 @@ final class SessionKeys {
 
     private final SessionClient client;
     private final String prefix;
-    private SessionCipher cipher = new SessionCipher(List.of());
+    private volatile SessionCipher cipher = new SessionCipher(List.of());
 
     SessionKeys(SessionClient client, String namespace) {
         this.client = client;
@@ -95,7 +95,8 @@ final class SessionKeys {
     }
 
     CompletionStage<Entry> putId(String key, String id, WriteOptions options) {
-        return client.put(key, encrypts() ? cipher.encrypt(key, id.getBytes(UTF_8)) : id, options);
+        SessionCipher current = cipher;
+        return client.put(key, current.encrypts() ? current.encrypt(key, id.getBytes(UTF_8)) : id, options);
     }
 
     private interface Decoder<T> {
