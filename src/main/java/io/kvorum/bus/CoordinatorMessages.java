@@ -36,6 +36,7 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,9 @@ public final class CoordinatorMessages {
 
     /** Another node's question how far this one has purged. */
     public record GetPurgeStatus() implements AboutNode<PurgeStatus> {}
+
+    /** A question of a node on old files: what this one has received of a key so far, or null. */
+    public record GetReceived(String key) implements AboutNode<Record> {}
 
     /** Another node's question for the hints that this one keeps of a key: their timestamps, by the replica that each is for. */
     public record GetHints(String key) implements AboutNode<Map<String, HybridTimestamp>> {}

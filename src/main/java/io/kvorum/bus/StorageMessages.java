@@ -244,6 +244,9 @@ public sealed interface StorageMessages {
     /** Ask how far this node has purged. */
     public record GetPurgeHorizon() implements StorageMessages, AboutNode<PurgeHorizon> {}
 
+    /** Adopt another node's purge horizon as far as it reaches further. */
+    public record InheritPurgeHorizon(PurgeHorizon horizon) implements StorageMessages, AboutNode<Void> {}
+
     /** See {@link io.kvorum.storage.engine.StorageEngine#setAside}. */
     public record SetAside(List<Record> records) implements StorageMessages, AboutNode<Void> {}
 

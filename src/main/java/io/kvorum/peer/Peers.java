@@ -27,6 +27,7 @@ import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Ring;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -354,6 +355,11 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     @Override
     public Future<PurgeStatus> purgeStatus(Member member) {
         return ask(member, PeerCalls.PURGE_STATUS, null);
+    }
+
+    @Override
+    public Future<Record> received(Member member, String key) {
+        return ask(member, PeerCalls.RECEIVED, key);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.kvorum.bus.CoordinatorMessages.ForwardedRead;
 import io.kvorum.bus.CoordinatorMessages.GetBucketDigests;
 import io.kvorum.bus.CoordinatorMessages.GetHints;
 import io.kvorum.bus.CoordinatorMessages.GetPurgeStatus;
+import io.kvorum.bus.CoordinatorMessages.GetReceived;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
@@ -44,6 +45,7 @@ import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
+import io.kvorum.version.RecordCodec;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -130,6 +132,17 @@ public final class PeerCalls {
                     (nothing, rules, deadline) -> new GetPurgeStatus(),
                     Route.JSON,
                     PurgeStatusCodec::encode));
+
+    /** What the other has received of a key so far. Builds before 0.6.0 lack the route, and tell no status that leads to this call. */
+    public static final PeerCall<String, Record> RECEIVED = new PeerCall<>(
+            Route.post("/internal/received", Route.JSON, config -> VoteCodec.MAX_HEAD),
+            key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
+            (key, body) -> body == null || body.length() == 0 ? null : RecordCodec.decode(body.getBytes()),
+            ByPart.of(
+                    GetReceived.class,
+                    (body, rules, deadline) -> new GetReceived(ForwardCodec.decodeRead(body, rules)),
+                    Route.JSON,
+                    Record::line));
 
     /** The other's keys that hold a value, in order. */
     public static final PeerCall<KeysRequest, HeldKeys> KEYS = new PeerCall<>(
@@ -265,6 +278,7 @@ public final class PeerCalls {
             PURGE,
             PURGE_RESERVED,
             PURGE_STATUS,
+            RECEIVED,
             KEYS,
             COORDINATE,
             READ,

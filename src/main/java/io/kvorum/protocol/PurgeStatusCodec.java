@@ -1,10 +1,14 @@
 package io.kvorum.protocol;
 
 import io.kvorum.replication.repair.PurgeStatus;
+import io.kvorum.replication.repair.PurgeStatus.State;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** A {@link PurgeStatus} on the wire: one line of JSON with a checksum, or nothing while the node cannot tell. */
 final class PurgeStatusCodec {
@@ -12,6 +16,8 @@ final class PurgeStatusCodec {
     private static final String TOMBSTONES = "tombstonesMillis";
     private static final String RESERVED = "reservedMillis";
     private static final String RECEIVING = "receiving";
+    private static final String STATE = "state";
+    private static final String AWAITED = "awaited";
 
     private PurgeStatusCodec() {}
 
@@ -20,7 +26,9 @@ final class PurgeStatusCodec {
                 .put(SINCE, status.horizon().sinceMillis())
                 .put(TOMBSTONES, status.horizon().tombstonesMillis())
                 .put(RESERVED, status.horizon().reservedMillis())
-                .put(RECEIVING, status.receiving() ? 1 : 0)
+                .put(RECEIVING, status.state() == State.COMPLETE || status.state() == State.UNVERIFIED ? 0 : 1)
+                .put(STATE, status.state().name().toLowerCase(Locale.ROOT))
+                .put(AWAITED, String.join(",", new TreeSet<>(status.awaited())))
                 .seal();
     }
 
@@ -29,8 +37,19 @@ final class PurgeStatusCodec {
             return null;
         }
         SealedJson json = SealedJson.parse(bodyOrNull.getBytes());
-        return new PurgeStatus(
-                new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), json.number(RESERVED)),
-                json.number(RECEIVING) != 0);
+        PurgeHorizon horizon = new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), json.number(RESERVED));
+        if (!json.has(STATE)) {
+            // Version 0.5.0 does not tell why it refuses reads, so it may have lost data and wait for the caller.
+            return new PurgeStatus(horizon, json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING, Set.of());
+        }
+        String awaited = json.text(AWAITED);
+        try {
+            return new PurgeStatus(
+                    horizon,
+                    State.valueOf(json.text(STATE).toUpperCase(Locale.ROOT)),
+                    awaited.isEmpty() ? Set.of() : Set.of(awaited.split(",", -1)));
+        } catch (IllegalArgumentException e) {
+            throw MalformedRecordException.content("the state is unknown, or a node is named twice");
+        }
     }
 }

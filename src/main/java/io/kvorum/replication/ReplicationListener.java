@@ -70,6 +70,13 @@ public interface ReplicationListener {
      */
     default void checkingOldFiles(Set<String> awaited) {}
 
+    /**
+     * The check of old files has ended.
+     *
+     * @param keptInDoubt values that may have been purged, and stay because too many replicas have lost data to tell
+     */
+    default void checkedOldFiles(long keptInDoubt) {}
+
     /** What a request was. */
     enum Kind {
         READ,

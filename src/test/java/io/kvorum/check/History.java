@@ -222,6 +222,16 @@ public final class History {
         key(key).purge(deletedMillis, gone);
     }
 
+    /** A node on old files has set this value of the key aside. */
+    public synchronized void setAside(String key, String value) {
+        judge(() -> key(key).checkSetAside(value, Math.max(ends.w(), n / 2 + 1)));
+    }
+
+    /** So many nodes lack data at once that nobody can tell a purged value from a lost one. What was purged by now may return. */
+    public synchronized void purgedValuesMayReturn() {
+        keys.values().forEach(KeyHistory::purgedValuesMayReturn);
+    }
+
     /** All keys that were ever used, sorted. */
     public synchronized List<String> keys() {
         return List.copyOf(keys.keySet());

@@ -31,6 +31,8 @@ final class KeyHistory {
     private long forgottenMillis = -1;
     /** Nothing that was written until then is left anywhere. */
     private long goneMillis = -1;
+    /** What was written until then may return although it was purged. */
+    private long mayReturnMillis = -1;
 
     private final History.Ends ends;
     /** Whether some values of the key end by themselves. */
@@ -147,7 +149,7 @@ final class KeyHistory {
                         Promise.NO_REFUSED_WRITE_APPEARS,
                         "Key " + key + " shows " + item + ", which was called not applied");
             }
-            if (item.timestamp().millis() <= goneMillis) {
+            if (item.timestamp().millis() <= goneMillis && !mayHaveReturned(item)) {
                 throw new Violation(
                         Promise.NO_DELETE_UNDONE,
                         "Key " + key + " shows " + item + ", although all nodes have removed its tombstone of "
@@ -207,6 +209,27 @@ final class KeyHistory {
         forgetShown();
     }
 
+    void purgedValuesMayReturn() {
+        mayReturnMillis = forgottenMillis;
+    }
+
+    private boolean mayHaveReturned(Seen.Item item) {
+        return item.timestamp().millis() <= mayReturnMillis;
+    }
+
+    /** @param enough a write that waited for so many replicas must not be set aside, unless its key has been purged since */
+    void checkSetAside(String value, int enough) {
+        Operation operation = byValue.get(value);
+        if (operation != null
+                && operation.isAcknowledged()
+                && operation.w >= enough
+                && !operation.byOldMembers
+                && operation.timestamp.millis() > forgottenMillis
+                && !mayBeForgotten(operation)) {
+            throw new Violation(Promise.ONLY_DELETED_VALUES_SET_ASIDE, "Key " + key + " lost " + operation);
+        }
+    }
+
     /**
      * A read that must know those of the first so many acknowledged writes whose quorums its own meets.
      *
@@ -259,7 +282,7 @@ final class KeyHistory {
     private void checkDeletes(Seen seen, int acknowledgements, int missedBy) {
         for (Seen.Item item : seen.items()) {
             Operation shown = item.value() == null ? null : byValue.get(item.value());
-            if (shown == null || !shown.isAcknowledged()) {
+            if (shown == null || !shown.isAcknowledged() || mayHaveReturned(item)) {
                 continue;
             }
             for (Operation later : acknowledged.subList(0, acknowledgements)) {

@@ -15,6 +15,7 @@ public final class Violation extends AssertionError {
         NO_WRITE_DONE_TWICE("no write of a client is done twice"),
         NO_DELETE_UNDONE("no delete is undone by an older write"),
         NO_LATER_WRITE_UNDONE("no repeat undoes a later write of its client"),
+        ONLY_DELETED_VALUES_SET_ASIDE("a value that a majority acknowledged is set aside only if it was deleted"),
         ENDED_VALUES_STAY_AWAY("a value that has ended is never shown again"),
         READS_SEE_ACKNOWLEDGED_WRITES("a strict read sees what was acknowledged before it began"),
         LISTED_ONCE("a list shows no key twice, and all in their order"),

@@ -97,8 +97,8 @@ final class MemberMutants {
             Mutant.of("received-range-not-stored", "A page of a range is counted and dropped.")
                     .in(
                             "replication/transfer/TransferRun.java",
-                            ": ports.merge().apply(page.records()).map(page))",
-                            ": Future.succeededFuture(page))")
+                            "ports.merge().apply(page.records())",
+                            "Future.succeededFuture()")
                     .caughtBySeed(48, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("transfer-content-with-one-source", "One source is enough to hold a range.")
                     .in(TRANSFER, "Math.max(1, sources.size() - mayMiss)", "1")

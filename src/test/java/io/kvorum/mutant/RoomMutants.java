@@ -5,6 +5,7 @@ import java.util.List;
 /** How room comes back, and how purged values stay gone. */
 final class RoomMutants {
     private static final String ROOM = "sim.expiry.RoomSchedulesTest#";
+    private static final String PURGE_SEEDS = "sim.PurgeSimulationTest#old_files_give_up_only_what_was_deleted";
     private static final String ROLLBACK = "sim.expiry.RollbackSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -63,12 +64,42 @@ final class RoomMutants {
                             ROLLBACK + "nothing_is_purged_while_a_member_could_vouch_for_the_old_files",
                             "one link must be cut for a whole purge"),
             Mutant.of("old-files-not-checked", "A node that finds its files old serves all their values.")
-                    .in("replication/repair/Quarantine.java", "evidence::suggestsPurge", "value -> false")
+                    .in("replication/repair/Quarantine.java", "purged::contains", "value -> false")
                     .caughtByTest(
                             ROLLBACK + "purged_value_is_set_aside_although_the_others_have_restarted",
                             "a disk must be rolled back past a purge"),
+            Mutant.of("one-witness-suffices", "A value is set aside although a replica that took it has lost its data.")
+                    .in("replication/repair/PurgeEvidence.java", "witnesses >= witnessesNeeded", "witnesses > 0")
+                    .caughtByTest(PURGE_SEEDS, "several disks must be rolled back beside a full node"),
+            Mutant.of("horizon-not-inherited", "A new or rebuilt node knows nothing of earlier purges.")
+                    .in("replication/repair/OldRecords.java", "engine.purgeFiles().inherit(horizon);", "")
+                    .caughtByTest(PURGE_SEEDS, "a disk must be rolled back after the other machines were replaced"),
+            Mutant.of(
+                            "newcomer-vouches-for-old-files",
+                            "A member that never knew a node lets it serve unchecked files.")
+                    .in("replication/members/IncarnationWatch.java", "!atStart.isNode(node)", "false")
+                    .caughtByTest(
+                            ROLLBACK + "member_that_joined_while_the_node_was_down_cannot_vouch_for_its_files",
+                            "the members must change while the node is down"),
+            Mutant.of("unchecked-siblings-spread", "A write carries the siblings of old files to other nodes.")
+                    .in("replication/transfer/ReadGate.java", "guardsSiblings && !state.confirmed", "false")
+                    .caughtByTest(
+                            ROLLBACK + "write_before_the_first_contact_spreads_no_purged_sibling",
+                            "the node must be cut off when it starts"),
+            Mutant.of("rebuild-asks-departed-node", "A rebuilt node takes purged values from a node that has left.")
+                    .in("replication/transfer/RangeTransfer.java", "run.deferDeparted();", "")
+                    .caughtByTest(
+                            ROLLBACK + "rebuilt_node_takes_no_purged_value_from_a_node_that_has_left",
+                            "a disk must be lost a whole purge after a departure"),
+            Mutant.of(
+                            "purge-before-transfer-is-saved",
+                            "Tombstones go although a restart would ask a departed node again.")
+                    .in("replication/transfer/RangeTransfer.java", "return !saved.equals(settled)", "return false")
+                    .caughtByTest(
+                            "replication.transfer.RangeTransferTest#nothing_is_purged_while_a_restart_would_ask_a_node_that_has_left",
+                            "a disk must be full when a transfer ends"),
             Mutant.of("old-values-destroyed", "Values from old files are dropped without being saved.")
-                    .in("replication/repair/Quarantine.java", "setAside.add(own);", "")
+                    .in("replication/repair/Quarantine.java", "if (!purged.isEmpty())", "if (false)")
                     .caughtByTest(
                             ROLLBACK + "purged_value_is_set_aside_although_the_others_have_restarted",
                             "no client reads that file"),

@@ -22,6 +22,7 @@ import io.kvorum.sim.cluster.Upgrade;
 import io.kvorum.sim.expiry.RoomAftermath;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.Rollback;
 import io.kvorum.sim.moves.MoveRun;
 import io.kvorum.sim.moves.MoveScenario;
 import io.kvorum.sim.paxos.RegisterAftermath;
@@ -65,6 +66,8 @@ final class Simulation {
     private RegisterLoad conditional;
     /** Null when nobody follows keys. */
     private WatchLoad watching;
+    /** Null unless disks are rolled back past a purge. */
+    private Rollback rollback;
 
     /** What a run came to. */
     record Report(
@@ -136,36 +139,34 @@ final class Simulation {
         return Upgrade.draw(seed, settings, settings.lengthMillis());
     }
 
-    /** Runs a seed in a cluster that removes old tombstones. In one of three, a disk is rolled back past a purge. */
+    /** Runs a seed in a cluster that removes old tombstones. In one of three, disks are rolled back past a purge. */
     static Report runPurging(long seed, Tuning tuning, Consumer<String> log) {
-        SimSettings settings = settings(seed).purging();
-        List<Fault> faults = faults(seed, settings).stream()
-                .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
-                .toList();
         if (seed % 3 == 0) {
-            return new Simulation(seed, settings, withRollback(faults, settings, seed), Upgrade.done(settings), log)
-                    .run(tuning);
+            return runRollback(seed, tuning, log);
         }
+        SimSettings settings = settings(seed).purging();
         // Only the highest levels purge early, and few seeds have a quota.
         Upgrade upgrade = tuning.quotas().isEmpty() ? upgrade(seed, settings) : Upgrade.done(settings);
-        return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
+        return new Simulation(seed, settings, faultsBesidePurges(seed, settings), upgrade, log).run(tuning);
     }
 
-    /** The other replicas can tell only if their directories are older than the copy, and they hold their ranges. */
-    private static List<Fault> withRollback(List<Fault> faults, SimSettings settings, long seed) {
-        Random random = new Random(seed * Upgrade.SPREAD + 7);
-        List<Fault> all = new ArrayList<>(faults);
-        all.removeIf(fault ->
-                Set.of(Fault.Kind.EMPTY_DISK, Fault.Kind.JOIN, Fault.Kind.LEAVE).contains(fault.kind()));
-        long length = settings.lengthMillis();
-        all.add(new Fault(
-                Fault.Kind.OLD_DISK,
-                length / 10,
-                length * 8 / 10,
-                random.nextInt(settings.nodes()),
-                0,
-                2 * random.nextInt(2)));
-        return all;
+    /** Runs a seed in a cluster whose disks are put back to earlier moments, after purges. */
+    private static Report runRollback(long seed, Tuning tuning, Consumer<String> log) {
+        Rollback rollback = Rollback.draw(seed, settings(seed));
+        SimSettings settings = rollback.settings();
+        List<Fault> faults = new ArrayList<>(faultsBesidePurges(seed, settings));
+        faults.addAll(rollback.faults());
+        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.done(settings), log);
+        simulation.rollback = rollback;
+        simulation.cluster.log(rollback::toString);
+        rollback.prepare(simulation.cluster);
+        return simulation.run(tuning);
+    }
+
+    private static List<Fault> faultsBesidePurges(long seed, SimSettings settings) {
+        return faults(seed, settings).stream()
+                .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
+                .toList();
     }
 
     /** Runs a seed in a cluster whose keys are listed all the time. Nodes are exchanged in one of four. */
@@ -184,9 +185,7 @@ final class Simulation {
      */
     static Report runEnding(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed).purging().ending();
-        List<Fault> faults = faults(seed, settings).stream()
-                .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
-                .toList();
+        List<Fault> faults = faultsBesidePurges(seed, settings);
         Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
         return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
     }
@@ -328,6 +327,9 @@ final class Simulation {
         FaultPlayer player = new FaultPlayer(cluster, conditional == null);
         player.play(faults);
         player.exchange(upgrade.exchanges());
+        if (rollback != null) {
+            rollback.play(cluster, player, new Random(seed + 7));
+        }
         cluster.later().begin();
         if (lister != null) {
             lister.begin();
@@ -562,14 +564,14 @@ final class Simulation {
 
     /** Once nobody writes any more all tombstones go, and all that ends by itself; a node that has left keeps its own. */
     private void awaitPurge() {
-        if (settings.keepSeconds() > 0
-                && !cluster.time().runUntil(this::isPurged, 3L * settings.keepSeconds() * SECOND)) {
-            throw unless(new Violation(Promise.SERVES_AGAIN, "Tombstones or ended records stay: " + left() + state()));
+        // A look at all records costs more than a second of the cluster's life.
+        for (int seconds = 0; settings.keepSeconds() > 0 && !left().isEmpty(); seconds++) {
+            if (seconds == 3 * settings.keepSeconds()) {
+                throw unless(
+                        new Violation(Promise.SERVES_AGAIN, "Tombstones or ended records stay: " + left() + state()));
+            }
+            cluster.time().run(SECOND);
         }
-    }
-
-    private boolean isPurged() {
-        return left().isEmpty();
     }
 
     /** Records of members that hold nothing which lasts. */

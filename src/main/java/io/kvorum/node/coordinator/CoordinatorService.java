@@ -145,6 +145,7 @@ public final class CoordinatorService {
         matters.on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
                 .on(CoordinatorMessages.PurgeReserved.class, purge -> repair.purge(purge.request()))
                 .on(CoordinatorMessages.GetPurgeStatus.class, get -> repair.purgeStatus())
+                .on(CoordinatorMessages.GetReceived.class, get -> repair.received(get.key()))
                 .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
@@ -194,6 +195,7 @@ public final class CoordinatorService {
                 settled -> storage.save(StateFile.SETTLED, settled),
                 peers()::transfer,
                 records -> repair.receive(records),
+                source -> repair.inheritHorizon(source),
                 storage::renewActor,
                 scheduler,
                 backoff,

@@ -100,9 +100,16 @@ public final class OwnStorage implements RepairStorage {
     /** See {@link Replicas#mint}. */
     Future<Minted> mint(WriteRequest request) {
         KvorumException refusal = readGate.writeRefusal();
-        if (refusal != null) {
-            return Future.failedFuture(refusal);
-        }
+        return refusal == null
+                ? mintUnderCurrentActor(request)
+                : held(request.key(), request.deadlineNanos())
+                        .compose(held ->
+                                held == null || held.versioned().values().isEmpty()
+                                        ? mintUnderCurrentActor(request)
+                                        : Future.failedFuture(refusal));
+    }
+
+    private Future<Minted> mintUnderCurrentActor(WriteRequest request) {
         return ofHome.renewal == null ? minted(request) : whenRenewed.get().compose(done -> minted(request));
     }
 
@@ -201,9 +208,11 @@ public final class OwnStorage implements RepairStorage {
     /** Reads this node's state of a key; fails while it may not answer reads of that. */
     Future<Record> fetch(String key, long deadlineNanos) {
         KvorumException refusal = readGate.refusal(key);
-        if (refusal != null) {
-            return Future.failedFuture(refusal);
-        }
+        return refusal == null ? held(key, deadlineNanos) : Future.failedFuture(refusal);
+    }
+
+    @Override
+    public Future<Record> held(String key, long deadlineNanos) {
         return bus.ask(StorageMessages.Fetch.of(key), remaining(deadlineNanos))
                 .map(fetched -> fetched.found().get(0).record());
     }
@@ -393,6 +402,11 @@ public final class OwnStorage implements RepairStorage {
     @Override
     public Future<PurgeHorizon> purgeHorizon() {
         return ask(new StorageMessages.GetPurgeHorizon());
+    }
+
+    @Override
+    public Future<Void> inherit(PurgeHorizon horizon) {
+        return ask(new StorageMessages.InheritPurgeHorizon(horizon));
     }
 
     @Override

@@ -191,13 +191,26 @@ public final class ReplicationMeters implements ReplicationListener {
     public void checkingOldFiles(Set<String> awaited) {
         if (awaited.isEmpty()) {
             LOG.warn(
-                    "This node's data is out of date. The node will not serve reads until it has checked for keys that were"
-                            + " deleted while it was offline");
+                    "This node's data may be out of date. The node will not serve reads until it has checked for keys that"
+                            + " were deleted while it was offline");
         } else {
             LOG.warn(
                     "Waiting for {} to report which keys were deleted while this node was offline."
-                            + " Make sure that every member is running and has free space",
+                            + " Make sure that every member is running and has free space, and remove any that will not return",
                     ListFormat.format(awaited));
+        }
+    }
+
+    @Override
+    public void checkedOldFiles(long keptInDoubt) {
+        if (keptInDoubt == 0) {
+            LOG.info("Finished checking for keys that were deleted while this node was offline");
+        } else {
+            LOG.warn(
+                    "Kept {} {} that may have been deleted while this node was offline. Other replicas have lost data"
+                            + " too, so the node cannot tell. Delete again any key that should be gone",
+                    keptInDoubt,
+                    keptInDoubt == 1 ? "value" : "values");
         }
     }
 }

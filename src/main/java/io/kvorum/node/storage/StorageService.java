@@ -201,6 +201,7 @@ public final class StorageService {
                 .on(
                         StorageMessages.GetPurgeHorizon.class,
                         get -> Future.succeededFuture(engine.purgeFiles().horizon()))
+                .on(StorageMessages.InheritPurgeHorizon.class, inherit -> old.inherit(inherit.horizon()))
                 .on(StorageMessages.SetAside.class, aside -> future(done -> engine.setAside(aside.records(), done)))
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));

@@ -35,6 +35,17 @@ public final class IncarnationWatch implements TopologyListener {
     /** Nodes that know how far this start has advanced. */
     private final Set<String> upToDate = new TreeSet<>();
 
+    /** The members when this node started, as far as its disk knew. */
+    private final Topology atStart;
+
+    /** Nodes that have told what they know of this one, until all members have. */
+    private final Set<String> heard = new TreeSet<>();
+
+    private boolean heardAll;
+
+    /** Whether the files are checked only because the node that spoke first has joined since, and cannot know them. */
+    private boolean quarantineIsPrecaution;
+
     /** Null if this node's files cannot hold purged values. */
     private Runnable whenQuarantined;
 
@@ -84,6 +95,7 @@ public final class IncarnationWatch implements TopologyListener {
             Consumer<Life> whenBehind) {
         this.self = self;
         this.topology = topology;
+        this.atStart = topology;
         this.lives = lives;
         this.configured = configured;
         this.store = store;
@@ -116,12 +128,18 @@ public final class IncarnationWatch implements TopologyListener {
         return confirmed && !lives.isQuarantined();
     }
 
+    /** Whether every member has been heard since this start. Before that, one of them may still know that this node's files are old. */
+    public boolean hasHeardAll() {
+        return heardAll;
+    }
+
     /** From now on, files that turn out to be old keep this node unconfirmed until the listener calls {@link #endQuarantine}. */
     public void onQuarantine(Runnable listener) {
         whenQuarantined = listener;
     }
 
     public void endQuarantine() {
+        quarantineIsPrecaution = false;
         keep(lives.withQuarantine(false));
         updateGate();
     }
@@ -184,7 +202,7 @@ public final class IncarnationWatch implements TopologyListener {
      * decided, what says nothing new need not.
      */
     public boolean isNews(String node, String life, String knows) {
-        return !confirmed || !actorSettled || !lives.agree(node, life, knows) || !upToDate.contains(node);
+        return !confirmed || !actorSettled || !heardAll || !lives.agree(node, life, knows) || !upToDate.contains(node);
     }
 
     /**
@@ -210,6 +228,9 @@ public final class IncarnationWatch implements TopologyListener {
                 store.heardOfStart(node);
             }
         }
+        if (!heardAll) {
+            heard.add(node);
+        }
         Life ours = parsed(knows);
         if (ours != null && lives.isBehind(ours)) {
             return rolledBack(ours);
@@ -228,15 +249,25 @@ public final class IncarnationWatch implements TopologyListener {
                 informed.add(node);
             }
         }
-        if (!confirmed) {
-            if (knewEarlier) {
-                confirm();
-            } else {
-                strangers.add(node);
+        if (knewEarlier) {
+            vouchedFor();
+        } else if (!confirmed) {
+            strangers.add(node);
+            if (!atStart.isNode(node) && beginQuarantine()) {
+                quarantineIsPrecaution = true;
+                remembered = keep(lives);
+                whenQuarantined.run();
             }
         }
         decide();
         return remembered;
+    }
+
+    private void vouchedFor() {
+        confirm();
+        if (quarantineIsPrecaution) {
+            endQuarantine();
+        }
     }
 
     private static Life parsed(String text) {
@@ -251,14 +282,23 @@ public final class IncarnationWatch implements TopologyListener {
     }
 
     private Future<Void> rolledBack(Life known) {
+        quarantineIsPrecaution = false;
+        boolean begins = beginQuarantine();
+        Future<Void> kept = behind(known);
+        if (begins) {
+            whenQuarantined.run();
+        }
+        return kept;
+    }
+
+    /** Says whether the files need a check that is not under way yet. */
+    private boolean beginQuarantine() {
         if (whenQuarantined == null || lives.isQuarantined()) {
-            return behind(known);
+            return false;
         }
         lives = lives.withQuarantine(true);
         updateGate();
-        Future<Void> kept = behind(known);
-        whenQuarantined.run();
-        return kept;
+        return true;
     }
 
     private Future<Void> behind(Life known) {
@@ -275,6 +315,10 @@ public final class IncarnationWatch implements TopologyListener {
     }
 
     private void decide() {
+        if (!heardAll && topology.memberIds().stream().allMatch(id -> id.equals(self) || heard.contains(id))) {
+            heardAll = true;
+            heard.clear();
+        }
         if (!actorSettled
                 && topology.members().stream()
                         .map(Member::id)
@@ -296,8 +340,7 @@ public final class IncarnationWatch implements TopologyListener {
         long mayMiss = readGate.holdsNothing() ? Math.max(w - 1, (others - 1) / 2) : w - 1;
         // All but those that a write may miss, and more than can have lost their disks together with this node.
         long enough = Math.min(others, Math.max(1, Math.max(w - 1, others - mayMiss)));
-        long heard = strangers.stream().filter(topology::isMember).count();
-        if (heard >= enough) {
+        if (strangers.stream().filter(topology::isMember).count() >= enough) {
             confirm();
         }
     }

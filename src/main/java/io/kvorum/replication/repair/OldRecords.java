@@ -7,6 +7,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.replication.repair.PurgeRequest.Tombstone;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.snapshot.SnapshotResult;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Expiry;
@@ -174,6 +175,14 @@ public final class OldRecords {
                 ? raised
                 : raised.compose(durable -> Future.future(
                         done -> engine.raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
+    }
+
+    /** Adopts another node's horizon. Below the level that has its file, it is written when the level rises. */
+    public Future<Void> inherit(PurgeHorizon horizon) {
+        engine.purgeFiles().inherit(horizon);
+        return keepsHorizon()
+                ? Future.future(done -> engine.purgeFiles().save(failure -> done.complete(null, failure)))
+                : Future.succeededFuture();
     }
 
     /** The node that asks decides whether tombstones go early. This one checks that it is safe. */

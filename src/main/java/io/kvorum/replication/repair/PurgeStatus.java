@@ -1,13 +1,36 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.storage.metadata.PurgeHorizon;
+import java.util.Set;
 
 /**
- * What a member tells a node in {@link Quarantine}.
+ * What a node tells others about its purges, and about how far its records can be trusted.
  *
- * @param receiving whether it refuses some reads until it has received or checked records. It may be waiting for the node that asks
+ * @param awaited the sources without which the node cannot finish receiving its ranges
  */
-public record PurgeStatus(PurgeHorizon horizon, boolean receiving) {
-    /** Stands for a member whose version cannot tell. */
-    static final PurgeStatus UNKNOWN = new PurgeStatus(PurgeHorizon.NONE, true);
+public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited) {
+    /** Stands for a member whose version has no horizon. It is a witness for the keys that it serves, and is not awaited for others. */
+    static final PurgeStatus UNKNOWN = new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of());
+
+    /** What it means that the node has no record of a key. */
+    public enum State {
+        /** The node holds all its ranges. */
+        COMPLETE,
+        /** The node has lost nothing, and is receiving ranges that a change of members gave it. */
+        RECEIVING,
+        /** The node has lost data, and is receiving its ranges again. */
+        REBUILDING,
+        /** The node has not heard every member since its start, and one of them may know that its files are old. */
+        UNVERIFIED,
+        /** The node is checking its old files. */
+        QUARANTINED
+    }
+
+    public PurgeStatus {
+        awaited = Set.copyOf(awaited);
+    }
+
+    boolean hasLostData() {
+        return state == State.REBUILDING || state == State.QUARANTINED;
+    }
 }

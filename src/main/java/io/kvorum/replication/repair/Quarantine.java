@@ -2,12 +2,14 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
-import io.kvorum.ring.Ring;
+import io.kvorum.replication.repair.PurgeEvidence.Verdict;
+import io.kvorum.replication.repair.Witnesses.Role;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
@@ -15,11 +17,12 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks the records of a node that has started on old files, before it serves or spreads any. A value that the other replicas seem to
@@ -33,26 +36,36 @@ final class Quarantine implements PacedWalk.Visitor {
     private final ReplicationPorts ports;
     private final Repair.Host host;
     private final Members members;
+    private final PurgeStatuses statuses;
     private Scheduler.Cancellable retry = () -> {};
     private PacedWalk walk;
+
+    /** The horizon of the old files themselves. The range transfer that runs beside the check raises this node's. */
+    private Future<PurgeHorizon> horizonOfFiles;
 
     /** Records that were set aside, and whose values have not been replaced yet. */
     private final Set<Record> saved = new HashSet<>();
 
     private Set<String> lastAwaited = Set.of();
+    private long keptInDoubt;
 
-    Quarantine(ReplicationSettings settings, ReplicationPorts ports, Repair.Host host) {
+    Quarantine(ReplicationSettings settings, ReplicationPorts ports, Repair.Host host, PurgeStatuses statuses) {
         this.settings = settings;
         this.ports = ports;
         this.host = host;
         this.members = host.members();
+        this.statuses = statuses;
     }
 
     void start() {
-        if (settings.retention().isLimited() && !members.startedEmpty()) {
+        boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
+        if (mayHoldPurgedValues) {
             members.incarnations().onQuarantine(this::begin);
         }
-        if (members.incarnations().lives().isQuarantined()) {
+        if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
+            members.readGate().guardSiblings();
+        }
+        if (!isDone()) {
             begin();
         }
     }
@@ -64,22 +77,20 @@ final class Quarantine implements PacedWalk.Visitor {
         }
     }
 
-    /** Answers another node in quarantine; with null until this node knows whether its own files are old. */
-    Future<PurgeStatus> status() {
-        return members.incarnations().isConfirmed()
-                        || members.incarnations().lives().isQuarantined()
-                ? host.storage()
-                        .purgeHorizon()
-                        .map(horizon ->
-                                new PurgeStatus(horizon, members.readGate().isClosed()))
-                : Future.succeededFuture();
-    }
-
     private void begin() {
-        members.readGate().refuseWrites(settings.policy() == ConflictPolicy.SIBLINGS);
+        stop();
+        horizonOfFiles();
+        keptInDoubt = 0;
         ports.listener().checkingOldFiles(Set.of());
         walk = new PacedWalk(ports, host.storage()::walk, this);
         walk.start();
+    }
+
+    private Future<PurgeHorizon> horizonOfFiles() {
+        if (horizonOfFiles == null || horizonOfFiles.failed()) {
+            horizonOfFiles = host.storage().purgeHorizon();
+        }
+        return horizonOfFiles;
     }
 
     @Override
@@ -89,69 +100,84 @@ final class Quarantine implements PacedWalk.Visitor {
 
     @Override
     public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
-        return host.storage()
-                .purgeHorizon()
-                .compose(own -> new Check(own, part).run(records))
+        Layout layout = members.membership().layout();
+        return horizonOfFiles()
+                .compose(
+                        own -> statuses.ofOthers().compose(others -> new Check(layout, own, others, part).run(records)))
                 .onFailure(failure -> part.failed(settings.self()));
     }
 
-    /** The check cannot do without them, so the walk keeps trying. */
+    /** The check cannot do without these nodes, so the walk keeps trying. They in turn may wait for members that are down. */
     @Override
     public void giveUp(Set<String> nodes) {
-        if (!nodes.equals(lastAwaited)) {
-            lastAwaited = nodes;
-            ports.listener().checkingOldFiles(nodes);
+        Set<String> awaited = new TreeSet<>(nodes);
+        members.membership().topology().memberIds().stream()
+                .filter(id -> !id.equals(settings.self()) && !ports.replicas().admits(id))
+                .forEach(awaited::add);
+        if (!awaited.equals(lastAwaited)) {
+            lastAwaited = awaited;
+            ports.listener().checkingOldFiles(awaited);
         }
     }
 
+    /** A check that began as a precaution ends as soon as a member vouches for the files. */
     @Override
     public boolean isDone() {
-        return false;
+        return !members.incarnations().lives().isQuarantined();
     }
 
     @Override
     public void ended(boolean whole) {
-        if (whole) {
-            members.readGate().refuseWrites(false);
-            members.incarnations().endQuarantine();
-        } else {
+        if (!whole) {
             retry = ports.scheduler().after(RETRY_MILLIS, this::begin);
+            return;
+        }
+        ports.listener().checkedOldFiles(keptInDoubt);
+        if (!isDone()) {
+            members.incarnations().endQuarantine();
         }
     }
 
-    /** The check of some records, by one ring. */
+    /** The check of some records, by one layout. */
     private final class Check {
-        private final Ring by = members.membership().ring();
-        private final Map<String, Future<PurgeStatus>> statuses = new HashMap<>();
+        private final Layout by;
+        private final PurgeHorizon ownHorizon;
+        private final Witnesses witnesses;
+        private final PacedWalk.Part part;
         private final List<Record> setAside = new ArrayList<>();
         private final List<Record> replacements = new ArrayList<>();
-        private final PurgeHorizon ownHorizon;
-        private final PacedWalk.Part part;
-        private boolean isIncomplete;
+        private int inDoubt;
+        private boolean waits;
 
-        Check(PurgeHorizon ownHorizon, PacedWalk.Part part) {
+        Check(Layout by, PurgeHorizon ownHorizon, Map<String, PurgeStatus> others, PacedWalk.Part part) {
+            this.by = by;
             this.ownHorizon = ownHorizon;
+            this.witnesses = new Witnesses(settings.self(), by.ring().nodes(), others);
             this.part = part;
         }
 
         Future<Void> run(List<Replicas.Held> records) {
             return PacedWalk.each(records, this::check).compose(checked -> {
-                if (members.membership().ring() != by) {
+                if (members.membership().ring() != by.ring()) {
                     return Future.failedFuture("The replicas have changed");
                 }
-                return isIncomplete
-                        ? Future.succeededFuture()
-                        : save().compose(done -> host.storage().receive(replacements))
-                                .onSuccess(replaced -> records.forEach(own -> saved.remove(own.record())));
+                return waits || isDone() ? Future.succeededFuture() : apply();
             });
         }
 
-        /** A batch that the storage refuses is checked again, and must not be appended each time. */
-        private Future<Void> save() {
-            setAside.removeAll(saved);
-            return setAside.isEmpty()
+        /** A batch that the storage refuses is checked again, and must not be appended to the file each time. */
+        private Future<Void> apply() {
+            List<Record> unsaved =
+                    setAside.stream().filter(record -> !saved.contains(record)).toList();
+            Future<Void> appended = unsaved.isEmpty()
                     ? Future.succeededFuture()
-                    : host.storage().setAside(setAside).onSuccess(done -> saved.addAll(setAside));
+                    : host.storage().setAside(unsaved);
+            return appended.onSuccess(done -> saved.addAll(unsaved))
+                    .compose(done -> host.storage().receive(replacements))
+                    .onSuccess(replaced -> {
+                        setAside.forEach(saved::remove);
+                        keptInDoubt += inDoubt;
+                    });
         }
 
         private Future<Void> check(Replicas.Held own) {
@@ -159,14 +185,16 @@ final class Quarantine implements PacedWalk.Visitor {
             if (unexpired(record.versioned()).isEmpty()) {
                 return Future.succeededFuture();
             }
-            PurgeEvidence evidence = new PurgeEvidence(record.versioned(), ownHorizon, settings.policy());
-            List<String> silent = new ArrayList<>();
-            return Future.join(by.replicas(record.key()).nodes().stream()
-                            .filter(node -> !node.equals(settings.self()))
-                            .map(node -> ask(node, own, evidence).onFailure(failure -> silent.add(node)))
+            List<String> others = by.ring().replicas(record.key()).nodes().stream()
+                    .filter(node -> !node.equals(settings.self()))
+                    .toList();
+            PurgeEvidence evidence =
+                    new PurgeEvidence(record.versioned(), ownHorizon, settings.policy(), by.spec(), others.size());
+            return Future.join(others.stream()
+                            .map(node -> ask(node, own, evidence).onFailure(failure -> evidence.await(node)))
                             .toList())
                     .transform(asked -> {
-                        decide(record, evidence, silent);
+                        decide(record, evidence);
                         return Future.succeededFuture();
                     });
         }
@@ -176,44 +204,71 @@ final class Quarantine implements PacedWalk.Visitor {
             return (ports.clock().isConfirmed() ? state.shownAt(expired) : state).values();
         }
 
-        /** A replica that is receiving the key abstains: it may be waiting for this node. */
-        private Future<Record> ask(String node, Replicas.Held own, PurgeEvidence evidence) {
-            return statuses.computeIfAbsent(node, this::statusOf).compose(status -> ports.replicas()
-                    .fetch(node, own.record().key(), own, ports.nanosIn(settings.peerTimeoutMillis()))
-                    .onSuccess(theirs -> {
-                        evidence.answered(status.horizon(), theirs);
+        /** Adds a replica's answer to the evidence; fails if the replica is awaited. */
+        private Future<?> ask(String node, Replicas.Held own, PurgeEvidence evidence) {
+            PurgeStatus status = witnesses.statuses().get(node);
+            if (status == null) {
+                return Future.failedFuture("Node " + node + " did not report its status");
+            }
+            if (witnesses.of(node) == Role.ABSTAINS) {
+                evidence.abstained(status.horizon());
+                return Future.succeededFuture();
+            }
+            String key = own.record().key();
+            return ports.replicas()
+                    .fetch(node, key, own, ports.nanosIn(settings.peerTimeoutMillis()))
+                    .transform((theirs, failure) -> {
+                        if (failure != null) {
+                            return ReplicaFailures.is(failure, FailureCode.NOT_READY)
+                                    ? askReceiving(node, key, evidence)
+                                    : Future.failedFuture(failure);
+                        }
                         part.answered(theirs == null || theirs.equals(own.record()) ? 0 : theirs.line().length);
-                    })
-                    .recover(failure -> status.receiving() && ReplicaFailures.is(failure, FailureCode.NOT_READY)
-                            ? Future.succeededFuture()
-                            : Future.failedFuture(failure)));
+                        if (witnesses.of(node) == Role.WITNESS) {
+                            evidence.witnessed(status.horizon(), theirs);
+                        } else {
+                            evidence.held(theirs);
+                            evidence.await(node);
+                        }
+                        return Future.succeededFuture();
+                    });
         }
 
-        private Future<PurgeStatus> statusOf(String node) {
-            return members.membership()
-                    .topology()
-                    .find(node)
-                    .filter(member -> ports.replicas().admits(node))
-                    .map(host.peers()::purgeStatus)
-                    .orElseGet(Future::succeededFuture)
-                    .otherwise(failure ->
-                            ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE) ? PurgeStatus.UNKNOWN : null)
-                    .compose(status -> status == null
-                            ? Future.failedFuture("Node " + node + " did not report its status")
-                            : Future.succeededFuture(status));
+        private Future<?> askReceiving(String node, String key, PurgeEvidence evidence) {
+            PurgeHorizon horizon = witnesses.statuses().get(node).horizon();
+            return switch (witnesses.whileReceiving(node)) {
+                case AWAITED -> Future.failedFuture("Node " + node + " is still receiving the key");
+                case ABSTAINS -> {
+                    evidence.abstained(horizon);
+                    yield Future.succeededFuture();
+                }
+                case WITNESS ->
+                    host.peers()
+                            .received(
+                                    members.membership()
+                                            .topology()
+                                            .lastKnown(node)
+                                            .orElseThrow(),
+                                    key)
+                            .onSuccess(theirs -> evidence.witnessed(horizon, theirs));
+            };
         }
 
-        private void decide(Record own, PurgeEvidence evidence, List<String> silent) {
+        private void decide(Record own, PurgeEvidence evidence) {
             Versioned merged = evidence.merged();
-            if (!silent.isEmpty() && !unexpired(merged).stream().allMatch(evidence::rulesOutPurge)) {
-                silent.forEach(part::failed);
-                isIncomplete = true;
+            Map<Verdict, List<Sibling>> values =
+                    unexpired(merged).stream().collect(Collectors.groupingBy(evidence::verdict));
+            if (values.containsKey(Verdict.WAIT)) {
+                evidence.awaited().forEach(part::failed);
+                waits = true;
                 return;
             }
-            Versioned kept = merged.withoutValues(evidence::suggestsPurge);
-            if (!kept.equals(merged)) {
-                setAside.add(own);
+            inDoubt += values.getOrDefault(Verdict.KEEP_IN_DOUBT, List.of()).size();
+            List<Sibling> purged = values.getOrDefault(Verdict.SET_ASIDE, List.of());
+            if (!purged.isEmpty()) {
+                setAside.add(Record.of(own.key(), Versioned.of(merged.context(), purged, merged.attributes())));
             }
+            Versioned kept = merged.withoutValues(purged::contains);
             // The range transfer would bring a later write too, but that may have expired and be gone by then.
             if (!kept.siblings().containsAll(own.versioned().values())) {
                 replacements.add(Record.of(own.key(), kept));

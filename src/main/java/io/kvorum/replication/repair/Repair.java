@@ -3,6 +3,8 @@ package io.kvorum.replication.repair;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
@@ -29,6 +31,8 @@ public final class Repair implements Subsystem {
     /** {@link Forgetting} removes most plain records whole, which needs no write, so it gets the first turn. */
     private static final long PLAIN_SWEEP_DELAY_MILLIS = Forgetting.EVERY_MILLIS * 3 / 2;
 
+    private static final String UNCONFIRMED = "The node has not yet confirmed that its data is complete";
+
     private final Host host;
     private final AntiEntropy antiEntropy;
     private final Redelivery redelivery;
@@ -39,7 +43,10 @@ public final class Repair implements Subsystem {
     private final List<ExpiredValueSweep> sweeps;
     private final EarlyPurge earlyPurge;
     private final IncarnationAdvance advance;
+    private final PurgeStatuses statuses;
     private final Quarantine quarantine;
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
     private final ReservedKeyPurge reservedKeys;
 
     /** Leads to the other members. */
@@ -49,6 +56,9 @@ public final class Repair implements Subsystem {
 
         /** Yields null while the member cannot tell. */
         Future<PurgeStatus> purgeStatus(Member member);
+
+        /** Yields what the member has received of the key so far, or null, although it still refuses reads of it. */
+        Future<Record> received(Member member, String key);
     }
 
     /** The node that is repaired. */
@@ -64,6 +74,9 @@ public final class Repair implements Subsystem {
     /** @param backoff how long to wait before a hint is sent again */
     public Repair(ReplicationSettings settings, ReplicationPorts ports, Host host, Backoff backoff) {
         this.host = host;
+        this.settings = settings;
+        this.ports = ports;
+        statuses = new PurgeStatuses(settings.self(), ports, host);
         RepairStorage storage = host.storage();
         Membership membership = host.members().membership();
         TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
@@ -73,13 +86,14 @@ public final class Repair implements Subsystem {
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
         openPromises = new OpenPromises(ports.scheduler(), host.paxos().proposer()::rewrite);
         cleanup = new Cleanup(settings, ports, this::confirmedRecords, this::giveAway, membership::layout);
-        tombstones = new TombstonePurge(settings, ports, storage::tombstones, all, membership::layout);
+        tombstones = new TombstonePurge(
+                settings, ports, storage::tombstones, all, statuses::unverifiedMembers, membership::layout);
         forgetting = new Forgetting(
                 settings, ports, until -> storage.ended(Ended.RECORDS, until), storage::forget, membership::layout);
         earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
         advance = new IncarnationAdvance(ports, host.members(), storage);
-        quarantine = new Quarantine(settings, ports, host);
-        reservedKeys = new ReservedKeyPurge(settings, ports, host, advance);
+        quarantine = new Quarantine(settings, ports, host, statuses);
+        reservedKeys = new ReservedKeyPurge(settings, ports, host, advance, statuses);
         sweeps = sweeps(settings.retention(), ports);
     }
 
@@ -101,7 +115,7 @@ public final class Repair implements Subsystem {
     private Future<RecordWalk.Page> confirmedRecords(Predicate<String> wanted, String cursor) {
         return host.members().incarnations().isConfirmed()
                 ? host.storage().walk(wanted, cursor)
-                : Future.failedFuture("The node has not yet confirmed that its data is complete");
+                : Future.failedFuture(UNCONFIRMED);
     }
 
     private Future<Boolean> giveAway(Replicas.Held held) {
@@ -164,9 +178,21 @@ public final class Repair implements Subsystem {
         return reservedKeys.answer(request);
     }
 
-    /** Answers a member that has started on old files. */
+    /** Answers as {@link Nodes#purgeStatus} says. */
     public Future<PurgeStatus> purgeStatus() {
-        return quarantine.status();
+        return statuses.own();
+    }
+
+    /** Answers as {@link Nodes#received} says. Files that may be old give out no record. */
+    public Future<Record> received(String key) {
+        return host.members().incarnations().isConfirmed()
+                ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
+                : Future.failedFuture(new KvorumException(FailureCode.NOT_READY, UNCONFIRMED));
+    }
+
+    /** Adopts the purge horizon of a node whose records this one has received; completes when that is on disk. */
+    public Future<Void> inheritHorizon(Member source) {
+        return settings.retention().isLimited() ? statuses.inheritHorizon(source) : Future.succeededFuture();
     }
 
     /** Takes in a page of a key range. Its source may have been the only one to hold that, so the replicas are compared afterwards. */

@@ -46,6 +46,12 @@ public interface RepairStorage {
     /** How far this node has purged. */
     Future<PurgeHorizon> purgeHorizon();
 
+    /** Adopts another node's horizon as far as it reaches further; completes when that is on disk. */
+    Future<Void> inherit(PurgeHorizon horizon);
+
+    /** This node's record of a key, or null, even while that is no answer to a read. */
+    Future<Record> held(String key, long deadlineNanos);
+
     /** See {@link io.kvorum.storage.engine.StorageEngine#setAside}. */
     Future<Void> setAside(List<Record> records);
 }

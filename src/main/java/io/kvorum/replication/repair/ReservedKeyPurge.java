@@ -27,11 +27,17 @@ final class ReservedKeyPurge {
     private final Repair.Host host;
     private final Membership membership;
     private final IncarnationAdvance advance;
+    private final PurgeStatuses statuses;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
 
     ReservedKeyPurge(
-            ReplicationSettings settings, ReplicationPorts ports, Repair.Host host, IncarnationAdvance advance) {
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Repair.Host host,
+            IncarnationAdvance advance,
+            PurgeStatuses statuses) {
+        this.statuses = statuses;
         this.advance = advance;
         this.settings = settings;
         this.ports = ports;
@@ -98,6 +104,7 @@ final class ReservedKeyPurge {
     /** One walk over all such keys, by one ring. Every node walks: the first to come to a key removes it for all. */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
+        private final PurgePermit permit = new PurgePermit(statuses::unverifiedMembers);
         private boolean someAreSilent;
 
         Visit(Ring by) {
@@ -111,6 +118,10 @@ final class ReservedKeyPurge {
 
         @Override
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+            return permit.whenGranted(part, () -> purge(records, part));
+        }
+
+        private Future<?> purge(List<Replicas.Held> records, PacedWalk.Part part) {
             long floor = floorAbove(records);
             List<String> keys =
                     records.stream().map(held -> held.record().key()).toList();

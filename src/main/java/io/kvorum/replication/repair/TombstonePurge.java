@@ -39,6 +39,7 @@ public final class TombstonePurge {
     private final ReplicationPorts ports;
     private final LongFunction<RecordWalk> tombstones;
     private final Nodes nodes;
+    private final Supplier<Future<List<String>>> unverifiedMembers;
     private final Supplier<Layout> layout;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
@@ -56,18 +57,21 @@ public final class TombstonePurge {
     /**
      * @param tombstones leads over those of this node's records that hold no value and were written before a time, in milliseconds
      *     since 1970
+     * @param unverifiedMembers see {@link PurgeStatuses#unverifiedMembers}
      * @param layout the one in force
      */
-    public TombstonePurge(
+    TombstonePurge(
             ReplicationSettings settings,
             ReplicationPorts ports,
             LongFunction<RecordWalk> tombstones,
             Nodes nodes,
+            Supplier<Future<List<String>>> unverifiedMembers,
             Supplier<Layout> layout) {
         this.settings = settings;
         this.ports = ports;
         this.tombstones = tombstones;
         this.nodes = nodes;
+        this.unverifiedMembers = unverifiedMembers;
         this.layout = layout;
     }
 
@@ -130,6 +134,7 @@ public final class TombstonePurge {
         private final Predicate<String> wanted;
         private final Consumer<Visit> whenEnded;
         private final Set<String> silent = new TreeSet<>();
+        private final PurgePermit permit = new PurgePermit(unverifiedMembers);
         private long removed;
 
         Visit(Ring by, Retention retention, Predicate<String> wanted, Consumer<Visit> whenEnded) {
@@ -162,7 +167,8 @@ public final class TombstonePurge {
             if (ended.isEmpty()) {
                 return Future.succeededFuture();
             }
-            return askAll(new PurgeRequest(ended, false), part).compose(answers -> remove(answers.agreed(ended), part));
+            return permit.whenGranted(part, () -> askAll(new PurgeRequest(ended, false), part)
+                    .compose(answers -> remove(answers.agreed(ended), part)));
         }
 
         private Future<?> remove(List<Tombstone> agreed, PacedWalk.Part part) {

@@ -25,6 +25,8 @@
  *       replica still holds would win over it.
  *   <li>A node agrees to a purge only if every member would recognize its files from before the delete ({@code IncarnationAdvance}). A
  *       node with such files gives out no record before {@code Quarantine} has checked them.
+ *   <li>The check sets a value aside only if so many replicas lack it that a majority cannot have acknowledged it, unless it was
+ *       deleted ({@code PurgeEvidence}). Replicas that have lost data do not count ({@code Witnesses}).
  * </ol>
  */
 package io.kvorum.replication.repair;

@@ -56,6 +56,7 @@ public final class MoveCopy {
                         ports.store(),
                         ports.source(),
                         merge,
+                        ports.inheritHorizon(),
                         ports.renewActor(),
                         ports.scheduler(),
                         ports.backoff(),

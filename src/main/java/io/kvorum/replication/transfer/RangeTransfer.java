@@ -18,6 +18,7 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -52,6 +53,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      *
      * @param store keeps the settled topology across restarts
      * @param merge takes records into this node's storage; completes when they are on disk, fails when one was refused
+     * @param inheritHorizon adopts a source's purge horizon; completes when that is on disk
      * @param renewActor has this node mint under another actor from the next write on
      * @param backoff how long to wait before a source that failed is asked again
      */
@@ -59,6 +61,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             TopologyStore store,
             TransferSource source,
             Function<List<Record>, Future<Void>> merge,
+            Function<Member, Future<Void>> inheritHorizon,
             Runnable renewActor,
             Scheduler scheduler,
             Backoff backoff,
@@ -118,12 +121,33 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return readGate.isConfirmed()
                 && !readGate.trustsLeavers()
                 && !current.layout().isMoving()
-                && (run == null || !run.asksDeparted());
+                && (run == null || !run.asksDeparted())
+                && !restartWouldAskDeparted();
+    }
+
+    /** A transfer that has ended begins again after a restart, as long as the disk does not say that it has ended. */
+    private boolean restartWouldAskDeparted() {
+        String self = settings.self();
+        return !saved.equals(settled)
+                && Holdings.of(self, Holdings.sinceSwitch(self, saved, current), current).sources().stream()
+                        .anyMatch(source -> !current.isMember(source.id()));
+    }
+
+    /** Whether this node has lost data or one of its sources, so that a key which it is still receiving may lack acknowledged writes. */
+    public boolean isRebuilding() {
+        return awaitsEndOfMove
+                || !settled.knows(settings.self())
+                || (run != null && !run.isReceived() && run.missesSource());
+    }
+
+    /** The sources without which this node cannot finish receiving its ranges. */
+    public Set<String> awaited() {
+        return run == null || run.isReceived() ? Set.of() : run.awaited();
     }
 
     /** Whether this node holds its ranges, and no page of them can be on its way here. */
     public boolean isAtRest() {
-        return readGate.isConfirmed() && (run == null || run.isOver());
+        return readGate.isConfirmed() && (run == null || run.isOver()) && !restartWouldAskDeparted();
     }
 
     /** Whether this node holds its ranges, and its disk says so for the members and the layout in force. */
@@ -140,13 +164,15 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return awaitsEndOfMove;
     }
 
-    /** A move waits for a list that the disk did not take. */
+    /** Moves and purges wait for a list that the disk did not take. */
     @Override
     public void tick() {
         if (!saving
                 && !saved.equals(settled)
                 && !readGate.isClosed()
-                && (current.layout().version() > 0 || !current.joining().isEmpty())) {
+                && (current.layout().version() > 0
+                        || !current.joining().isEmpty()
+                        || (settings.retention().isLimited() && restartWouldAskDeparted()))) {
             saveSettled();
         }
     }
@@ -291,8 +317,16 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             readGate.open(received);
             return received.equals(wanted);
         };
-        run = new TransferRun(
-                request, sources, needed, successors(request, sources), suffices, ports, this::member, this::received);
+        // A node that lost data has forgotten which purges it agreed to, and those who have left may hold the purged
+        // values.
+        boolean avoidsDeparted = hasLost
+                && settings.retention().isLimited()
+                && currentRing.placement().n() > 1;
+        TransferRun.Sources successors = w() > 1 || avoidsDeparted ? successors(request, sources) : null;
+        run = new TransferRun(request, sources, needed, successors, suffices, ports, this::member, this::received);
+        if (avoidsDeparted && successors != null) {
+            run.deferDeparted();
+        }
         run.start();
     }
 
@@ -305,14 +339,13 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     private TransferRun.Sources successors(TransferRequest request, List<Member> sources) {
         List<Member> members =
                 sources.stream().filter(source -> current.isMember(source.id())).toList();
-        int w = w();
-        return w == 1 || members.isEmpty()
+        return members.isEmpty()
                 ? null
                 : new TransferRun.Sources(
                         new TransferRequest(
                                 request.node(), request.members(), request.held(), current.epoch(), request.keys()),
                         members,
-                        Math.max(1, members.size() - (w - 2)));
+                        Math.max(1, members.size() - Math.max(0, w() - 2)));
     }
 
     private int w() {

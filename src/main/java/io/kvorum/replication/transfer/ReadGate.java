@@ -18,7 +18,7 @@ public final class ReadGate {
 
     private volatile State state = new State(null, null, NEVER, SkippedEpochs.NOTHING, true);
     private volatile boolean trustsLeavers;
-    private volatile boolean refusesWrites;
+    private volatile boolean guardsSiblings;
     private long generation;
 
     /**
@@ -83,17 +83,18 @@ public final class ReadGate {
         return trustsLeavers;
     }
 
-    public void refuseWrites(boolean refuses) {
-        refusesWrites = refuses;
+    /** This node keeps siblings, and its files may hold some that the others have purged. */
+    public void guardSiblings() {
+        guardsSiblings = true;
     }
 
-    /** Why this node must not coordinate a write, whose record would carry its unchecked siblings to others; null when it may. */
+    /** Why this node must not write a key that has values, which the record would carry to other nodes unchecked; null when it may. */
     public KvorumException writeRefusal() {
-        return refusesWrites
+        return guardsSiblings && !state.confirmed
                 ? new KvorumException(
                         FailureCode.NOT_READY,
-                        "Node " + self + " started with outdated data and is still checking for keys that were"
-                                + " deleted while it was offline. Use another node")
+                        "Node " + self + " may have started with outdated data, and has yet to check for keys that"
+                                + " were deleted while it was offline. Use another node")
                 : null;
     }
 

@@ -6,9 +6,12 @@ import io.kvorum.replication.ReplicaFailures;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * One pull of key ranges from all sources side by side. Each source has one page under way, and is asked for the next
@@ -36,10 +39,14 @@ final class TransferRun {
     /** The second pull, from the successors; null before it begins. */
     private TransferRun instead;
 
+    /** Runs when a source turns out not to hold all that it should. */
+    private Runnable whenIncomplete = this::askDeferred;
+
     private int needed;
     private int done;
     private long records;
     private boolean sufficed;
+    private boolean missesSource;
     private boolean received;
     private boolean stopped;
 
@@ -54,6 +61,8 @@ final class TransferRun {
         private int firstPages;
         /** Whether it gave all that it has, which is not all that it will have. */
         private boolean receiving;
+        /** Whether this source has left, and is asked only if the members cannot stand in for it. */
+        private boolean deferred;
 
         Pull(Member lastKnown) {
             this.lastKnown = lastKnown;
@@ -127,13 +136,40 @@ final class TransferRun {
         return pulls.keySet().stream().anyMatch(node -> member.apply(node) == null);
     }
 
+    /** The sources that have yet to give all that they have now. */
+    Set<String> awaited() {
+        return pulls.values().stream()
+                .filter(pull -> !pull.receiving)
+                .map(pull -> pull.lastKnown.id())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether a source was given up or passed over, so that this node may never get what that source acknowledged. */
+    boolean missesSource() {
+        return missesSource;
+    }
+
     long records() {
         return instead == null ? records : records + instead.records;
     }
 
+    /** Leaves out the sources that have left, unless the successors turn out to lack something. To be called before {@link #start}. */
+    void deferDeparted() {
+        pulls.forEach((node, pull) -> pull.deferred = member.apply(node) == null);
+    }
+
     void start() {
-        List.copyOf(pulls.values()).forEach(this::next);
+        pulls.values().stream().filter(pull -> !pull.deferred).toList().forEach(this::next);
         endWhenReceived();
+    }
+
+    private void askDeferred() {
+        for (Pull pull : List.copyOf(pulls.values())) {
+            if (pull.deferred) {
+                pull.deferred = false;
+                next(pull);
+            }
+        }
     }
 
     void stop() {
@@ -148,12 +184,21 @@ final class TransferRun {
             return;
         }
         Member current = member.apply(pull.lastKnown.id());
+        Member source = current == null ? pull.lastKnown : current;
         ports.source()
-                .next(current == null ? pull.lastKnown : current, request, pull.cursor)
+                .next(source, request, pull.cursor)
                 .compose(page -> stopped
                         ? Future.succeededFuture(page)
-                        : ports.merge().apply(page.records()).map(page))
+                        : take(source, page).map(page))
                 .onComplete(page -> merged(pull, page), failure -> failed(pull, failure));
+    }
+
+    /** A source has given everything only with its purge horizon, which explains the records that it no longer has. */
+    private Future<Void> take(Member source, TransferPage page) {
+        Future<Void> merged = ports.merge().apply(page.records());
+        return page.cursor() == null
+                ? merged.compose(done -> ports.inheritHorizon().apply(source))
+                : merged;
     }
 
     private void merged(Pull pull, TransferPage page) {
@@ -174,11 +219,15 @@ final class TransferRun {
                     new IllegalStateException("Expected " + page.total() + " records, but received " + pull.count));
         } else if (page.state() == TransferPage.State.RECEIVING) {
             pull.receiving = true;
+            whenIncomplete.run();
             failed(pull, new IllegalStateException("The source node is itself still receiving data"));
         } else {
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;
                 sufficed |= !received && suffices.test(pull.lastKnown.id());
+            } else {
+                missesSource = true;
+                whenIncomplete.run();
             }
             pulls.remove(pull.lastKnown.id());
             endWhenReceived();
@@ -197,6 +246,7 @@ final class TransferRun {
         pull.failures++;
         if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
             pulls.remove(node);
+            missesSource = true;
             needed = Math.min(needed, done + pulls.size());
             ports.listener().sourceGivenUp(node);
             endWhenReceived();
@@ -218,12 +268,14 @@ final class TransferRun {
             end();
         } else if (successors != null && instead == null && onlyDepartedAreSilent()) {
             instead = new TransferRun(successors, ports, member, this::end);
+            instead.whenIncomplete = this::askDeferred;
             instead.start();
         }
     }
 
     private void end() {
         received = true;
+        pulls.values().removeIf(pull -> pull.deferred);
         if (instead != null) {
             instead.stop();
         }
@@ -237,7 +289,7 @@ final class TransferRun {
                 .toList();
         int membersLeft = pulls.size() - departed.size();
         return !departed.isEmpty()
-                && departed.stream().allMatch(pull -> pull.failures > 0)
+                && departed.stream().allMatch(pull -> pull.deferred || pull.failures > 0)
                 && successors.members().size() - membersLeft >= successors.needed();
     }
 }

@@ -19,7 +19,8 @@
  *       also counted range by range, among the nodes that may hold it ({@code PossibleHolders}).
  *   <li>A source that lost its own data, or has yet to receive what a former member had, may have been that one. It counts once it
  *       holds all its ranges, and never when it went before that ({@code SkippedEpochs}).
- *   <li>A source that has left and is silent is not waited for when the members hold all that it had.
+ *   <li>A source that has left and is silent is not waited for when the members hold all that it had. A node that lost data does not
+ *       even ask it then, because it may hold values whose tombstones have been purged since.
  *   <li>No write falls between the pull and its acknowledgement. Sources learn the topology in force before they give anything, and a
  *       write that was under way under the old one is checked against the new replicas when it ends ({@code MovedReplicas}).
  *       A source that has left and speaks too low a level cannot learn the topology: it gives its records, and does not count.

@@ -12,19 +12,22 @@ public final class PurgeFiles {
 
     private static final String SINCE = "sinceMillis";
     private static final String TOMBSTONES = "tombstonesMillis";
+    private static final String RESERVED = "reservedMillis";
 
     private final SmallFiles files;
     private final PromiseFloor floor;
-    private final long sinceMillis;
-    private long tombstonesMillis;
-    private long durableMillis;
+
+    /** What belongs into the file. Of the promise floors that is only the inherited one, since this node's own has its own file. */
+    private PurgeHorizon own;
+
+    /** Null while the file may be missing. */
+    private PurgeHorizon durable;
 
     public PurgeFiles(SmallFiles files, PromiseFloor floor, PurgeHorizon recovered) {
         this.files = files;
         this.floor = floor;
-        this.sinceMillis = recovered.sinceMillis();
-        this.tombstonesMillis = recovered.tombstonesMillis();
-        this.durableMillis = tombstonesMillis;
+        this.own = recovered;
+        this.durable = recovered.tombstonesMillis() > 0 ? recovered : null;
     }
 
     /**
@@ -36,7 +39,8 @@ public final class PurgeFiles {
         try {
             if (disk.exists(FILE)) {
                 SealedJson json = SealedJson.parse(Identity.content(disk, FILE));
-                return new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), 0);
+                return new PurgeHorizon(
+                        json.number(SINCE), json.number(TOMBSTONES), json.has(RESERVED) ? json.number(RESERVED) : 0);
             }
         } catch (MalformedRecordException e) {
             notices.accept(FILE + " is corrupt (" + e.getMessage() + ")."
@@ -46,30 +50,35 @@ public final class PurgeFiles {
     }
 
     public PurgeHorizon horizon() {
-        return new PurgeHorizon(sinceMillis, tombstonesMillis, floor.millis());
+        return own.join(new PurgeHorizon(own.sinceMillis(), 0, floor.millis()));
     }
 
     /** Notes that tombstones up to this time may be purged; {@code done} is as of {@link StorageEngine#replaceFile}. */
     public void raise(long millis, Consumer<Throwable> done) {
-        if (millis <= durableMillis) {
-            done.accept(null);
-        } else {
-            tombstonesMillis = Math.max(tombstonesMillis, millis);
-            save(done);
-        }
+        inherit(new PurgeHorizon(own.sinceMillis(), millis, 0));
+        save(done);
     }
 
+    /** Adopts a horizon as far as it reaches further. Only {@link #save} makes that last. */
+    public void inherit(PurgeHorizon other) {
+        own = own.join(other);
+    }
+
+    /** Writes the file unless it is up to date; {@code done} is as of {@link StorageEngine#replaceFile}. */
     public void save(Consumer<Throwable> done) {
-        long written = tombstonesMillis;
-        files.replace(
-                FILE,
-                new SealedJson()
-                        .put(SINCE, sinceMillis)
-                        .put(TOMBSTONES, written)
-                        .seal(),
-                failure -> {
-                    durableMillis = failure == null ? Math.max(durableMillis, written) : durableMillis;
-                    done.accept(failure);
-                });
+        PurgeHorizon written = own;
+        if (written.equals(durable)) {
+            done.accept(null);
+            return;
+        }
+        SealedJson json =
+                new SealedJson().put(SINCE, written.sinceMillis()).put(TOMBSTONES, written.tombstonesMillis());
+        if (written.reservedMillis() > 0) {
+            json.put(RESERVED, written.reservedMillis());
+        }
+        files.replace(FILE, json.seal(), failure -> {
+            durable = failure == null ? written : durable;
+            done.accept(failure);
+        });
     }
 }

@@ -3,18 +3,27 @@ package io.kvorum.storage.metadata;
 import io.kvorum.version.Sibling;
 
 /**
- * Which values a node may lack because their deletes were purged. Times are in milliseconds since 1970.
+ * Which values a node may lack because their deletes were purged. A node that receives key ranges inherits the horizons of its sources,
+ * so the horizon outlives the machines. Times are in milliseconds since 1970.
  *
- * @param sinceMillis when its data directory was new; 0 if that is not known
- * @param tombstonesMillis no tombstone whose purge it agreed to is later; 0 before the first
- * @param reservedMillis its {@link PromiseFloor}, which says the same of reserved keys
+ * @param sinceMillis when the first of those data directories was new; 0 if that is not known
+ * @param tombstonesMillis no tombstone whose purge they agreed to is later; 0 before the first
+ * @param reservedMillis the highest of their {@link PromiseFloor}s, which says the same of reserved keys
  */
 public record PurgeHorizon(long sinceMillis, long tombstonesMillis, long reservedMillis) {
     public static final PurgeHorizon NONE = new PurgeHorizon(0, 0, 0);
 
+    /** The horizon of a node that has received the records of both. */
+    public PurgeHorizon join(PurgeHorizon other) {
+        return new PurgeHorizon(
+                Math.min(sinceMillis, other.sinceMillis),
+                Math.max(tombstonesMillis, other.tombstonesMillis),
+                Math.max(reservedMillis, other.reservedMillis));
+    }
+
     /**
-     * Whether a purge can explain that this node lacks a value from another node's files. A directory that is younger than those files
-     * may never have had it, as in a new cluster into which copies are being restored.
+     * Whether a purge can explain that this node lacks a value from another node's files. A cluster that was founded anew after those
+     * files were copied has never had the value.
      */
     public boolean covers(Sibling value, PurgeHorizon ofHolder) {
         long written = value.timestamp().millis();

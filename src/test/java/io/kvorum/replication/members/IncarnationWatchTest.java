@@ -126,6 +126,33 @@ class IncarnationWatchTest {
     }
 
     @Test
+    void files_are_checked_for_a_newer_member_until_an_older_one_vouches_for_them() {
+        IncarnationWatch watch = watch(3, started, false);
+        List<String> checks = new ArrayList<>();
+        watch.onQuarantine(() -> checks.add("begun"));
+
+        watch.hear("node4", OTHER, null);
+        saves.get(0).complete();
+        assertThat(checks).containsExactly("begun");
+        assertThat(published).last().matches(Lives::isQuarantined);
+
+        watch.hear("node2", OTHER, earlier.ownText());
+        assertThat(answersReads()).isTrue();
+        assertThat(behind).isEmpty();
+    }
+
+    @Test
+    void node_has_heard_all_only_once_the_last_member_has_spoken() {
+        IncarnationWatch watch = watch(3, started, false);
+
+        watch.hear("node2", OTHER, earlier.ownText());
+        assertThat(watch.hasHeardAll()).isFalse();
+        watch.hear("node3", OTHER, null);
+
+        assertThat(watch.hasHeardAll()).isTrue();
+    }
+
+    @Test
     void member_that_has_only_just_heard_of_this_start_is_no_witness() {
         IncarnationWatch watch = watch(5, started, false);
 

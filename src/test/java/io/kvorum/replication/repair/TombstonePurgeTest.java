@@ -36,6 +36,7 @@ class TombstonePurgeTest {
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3", "node4");
     private final List<String> removals = new ArrayList<>();
+    private final List<String> unverified = new ArrayList<>();
     private Ring ring = Rings.of(1, MEMBERS, 8);
     private final long deletedMillis = time.clock().wallMillis();
 
@@ -46,6 +47,7 @@ class TombstonePurgeTest {
                 new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
                 deletedBefore -> nodes::walk,
                 this::answer,
+                () -> Future.succeededFuture(unverified),
                 () -> new Layout(ring, Rings.USUAL));
     }
 
@@ -93,6 +95,22 @@ class TombstonePurgeTest {
         Set<String> keys = new TreeSet<>(allHeld());
         keys.removeIf(key -> ring.preferenceList(key, 3).contains("node1"));
         return keys;
+    }
+
+    @Test
+    void no_member_is_asked_while_one_may_be_on_old_files() {
+        List<String> asked = new ArrayList<>();
+        nodes.atEachFetch = asked::add;
+        unverified.add("node4");
+        purge.start();
+        time.advance(2 * KEEP_MILLIS);
+
+        assertThat(asked).isEmpty();
+        assertThat(events.all()).contains("purge ended 0 [node4]");
+
+        unverified.clear();
+        time.advance(KEEP_MILLIS);
+        assertThat(removals).isNotEmpty();
     }
 
     @Test

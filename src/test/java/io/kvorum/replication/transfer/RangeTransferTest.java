@@ -43,6 +43,9 @@ class RangeTransferTest {
     private final Topology three = Topology.initial(List.of(NODE1, NODE2, NODE3));
     private final Topology four = three.join(NODE4);
     private Future<Void> merging = Future.succeededFuture();
+    private Future<Void> saving = Future.succeededFuture();
+    private Future<Void> inheriting = Future.succeededFuture();
+    private Retention retention = Retention.FOR_EVER;
     private int renewals;
 
     private record Call(Member source, TransferRequest request, String cursor, Promise<TransferPage> promise) {}
@@ -90,20 +93,14 @@ class RangeTransferTest {
     private RangeTransfer transferOf(Topology settled, int w) {
         return new RangeTransfer(
                 new ReplicationSettings(
-                        "node4",
-                        ConflictPolicy.LWW,
-                        RepairMode.ASYNC,
-                        1_000,
-                        100,
-                        () -> Long.MAX_VALUE,
-                        Retention.FOR_EVER),
+                        "node4", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 100, () -> Long.MAX_VALUE, retention),
                 new QuorumSpec(3, w, 2),
                 settled,
                 readGate,
                 new RangeTransfer.Ports(
                         topology -> {
                             saved.add(topology);
-                            return Future.succeededFuture();
+                            return saving;
                         },
                         (source, request, cursor) -> {
                             Call call = new Call(source, request, cursor, Promise.promise());
@@ -114,6 +111,7 @@ class RangeTransferTest {
                             merged.addAll(records);
                             return merging;
                         },
+                        source -> inheriting,
                         () -> renewals++,
                         time.scheduler(),
                         new Backoff(100, 400, () -> 0),
@@ -200,6 +198,60 @@ class RangeTransferTest {
         end("node2");
         end("node3");
         assertThat(readGate.stateSince(4)).isEqualTo(State.WHOLE);
+    }
+
+    @Test
+    void a_source_counts_only_once_its_purge_horizon_is_on_disk() {
+        joining();
+        end("node1");
+        inheriting = Future.failedFuture("The disk is full");
+        end("node2");
+        assertThat(readGate.isClosed()).isTrue();
+
+        inheriting = Future.succeededFuture();
+        time.advance(100);
+        end("node2");
+
+        assertThat(readGate.isClosed()).isFalse();
+    }
+
+    @Test
+    void nothing_is_purged_while_a_restart_would_ask_a_node_that_has_left() {
+        retention = new Retention(100_000, 1_000, 100, 0);
+        RangeTransfer transfer = transferOf(four);
+        transfer.start(four, ring(four));
+        Topology left = four.leave("node1");
+        transfer.changed(left, ring(four), ring(left));
+        saving = Future.failedFuture("The disk is full");
+        List.of("node1", "node2", "node3").forEach(this::end);
+        assertThat(readGate.isClosed()).isFalse();
+        assertThat(transfer.allowsPurge()).isFalse();
+        assertThat(transfer.isAtRest()).isFalse();
+
+        saving = Future.succeededFuture();
+        transfer.tick();
+
+        assertThat(transfer.allowsPurge()).isTrue();
+    }
+
+    @Test
+    void a_node_that_lost_its_data_asks_one_that_has_left_only_if_a_member_lacks_something() {
+        retention = new Retention(100_000, 1_000, 100, 0);
+        Topology left = four.leave("node1");
+        RangeTransfer transfer = transferOf(left);
+        transfer.start(left, ring(left));
+        transfer.lost();
+        Topology later = left.leave("node2").join(NODE5);
+        transfer.changed(later, ring(left), ring(later));
+        calls.removeIf(call -> call.request().members().contains("node2"));
+        end("node3");
+        end("node5");
+        end("node3");
+        assertThat(calls).noneMatch(call -> call.source().id().equals("node2"));
+
+        endLacking("node5");
+
+        assertThat(call("node2").cursor()).isNull();
     }
 
     @Test

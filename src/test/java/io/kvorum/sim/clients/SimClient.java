@@ -181,7 +181,8 @@ public final class SimClient {
     }
 
     /** Writes, or deletes with a null text; a null level is the configured W. */
-    private void write(
+    /** Writes, or deletes if the text is null. A null level is the configured W. */
+    public void write(
             SimNode node,
             String key,
             String text,

@@ -63,7 +63,7 @@ final class Bounds {
         if (storage.recordMemory() > storage.takenMemory()) {
             cluster.coverage().count("records off the heap");
         }
-        MemorySettings memory = cluster.tuning().memory();
+        MemorySettings memory = node.memory();
         long excess = -storage.freeRecordMemory();
         if (excess > 0 && cluster.settings().policy() == ConflictPolicy.LWW) {
             cluster.coverage().count("full memory judged");

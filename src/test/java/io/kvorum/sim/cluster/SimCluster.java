@@ -58,6 +58,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private final History history;
     private final Bounds bounds = new Bounds(this);
     private final LostVotes lostVotes = new LostVotes(this);
+    private final LostDisks lostDisks = new LostDisks(this);
     private final LaterWrites later;
     /** Null when no operator changes the layout. */
     private final MoveHistory moves;
@@ -298,6 +299,10 @@ public final class SimCluster implements SimWire.WireSpy {
         lostVotes.askedToGo();
     }
 
+    boolean hasAskedToGo() {
+        return !askedToGo.isEmpty();
+    }
+
     /** Somebody was told that the node has left. */
     public void letGo(String id) {
         coverage.count("node let go");
@@ -310,6 +315,7 @@ public final class SimCluster implements SimWire.WireSpy {
     void lostDisk(String id, boolean unnoticed) {
         history.lostDisk(id, unnoticed ? History.NOTHING : judgedQuorum().w());
         lostVotes.lostDisk(id);
+        lostDisks.lost(node(id));
         lastLossNanos = time.nowNanos();
         letGo.clear();
         vouchedFor.remove(id);
@@ -460,19 +466,33 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** A move can leave a member alone, and its purge then shows in no call between nodes. */
+    LostDisks lostDisks() {
+        return lostDisks;
+    }
+
+    /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
     void askedInside(Question<?> question) {
+        if (question instanceof StorageMessages.SetAside aside) {
+            aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
+                    .values()
+                    .forEach(value ->
+                            history.setAside(record.key(), value.value().asText())));
+        }
         if (moves != null && question instanceof StorageMessages.Purge purge) {
             PurgeRequest request = purge.request();
             request.tombstones().forEach(tombstone -> notePurge(tombstone.key(), tombstone.millis(), request.remove()));
         }
     }
 
-    /** Registers and followed keys have judges of their own. */
     private void notePurge(String key, long deletedMillis, boolean gone) {
-        if (!key.startsWith(Registers.PREFIX) && !WatchedKeys.ALL.contains(key)) {
+        if (hasHistory(key)) {
             history.purge(key, deletedMillis, gone);
         }
+    }
+
+    /** Registers and followed keys have judges of their own. */
+    private boolean hasHistory(String key) {
+        return !key.startsWith(Registers.PREFIX) && !WatchedKeys.ALL.contains(key);
     }
 
     @Override

@@ -176,6 +176,12 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void checkedOldFiles(long keptInDoubt) {
+        log.accept(() -> node + ": has checked its old files, and keeps " + keptInDoubt + " values in doubt");
+        saw(keptInDoubt == 0 ? "old files checked" : "old values kept in doubt");
+    }
+
+    @Override
     public void behind(Life remembered) {
         saw("found to lack data");
         foundBehind.run();

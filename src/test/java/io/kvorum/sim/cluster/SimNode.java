@@ -17,6 +17,7 @@ import io.kvorum.sim.runtime.SimStoreThread;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.FaultyDisk.PowerLoss;
 import io.kvorum.testing.SimTables;
@@ -54,6 +55,9 @@ public final class SimNode {
     private SimProcess process;
     private SimLoop loop;
     private long extraDiskNanos;
+    /** Null while the node has the memory of the cluster's {@link Tuning}. */
+    private MemorySettings ownMemory;
+
     private boolean powerGoes;
     private boolean wanted;
     private boolean salvageNext;
@@ -158,7 +162,7 @@ public final class SimNode {
                 cluster::log,
                 cause -> fatal(life, cause),
                 () -> cluster.foundBehind(id));
-        EngineType engine = cluster.tuning().engine(random);
+        EngineType engine = ownMemory == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
         SimStoreThread storeThread =
                 engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
         // Half of all lives are without a loop that can.
@@ -221,8 +225,17 @@ public final class SimNode {
                 usual.maxSiblings(),
                 usual.maxSkewMillis(),
                 usual.diskReserveBytes(),
-                cluster.tuning().memory(),
+                memory(),
                 salvage);
+    }
+
+    /** From its next start on the node has this memory; with null, as much as the others. */
+    public void limitMemory(MemorySettings memoryOrNull) {
+        ownMemory = memoryOrNull;
+    }
+
+    public MemorySettings memory() {
+        return ownMemory == null ? cluster.tuning().memory() : ownMemory;
     }
 
     private long diskNanos() {
@@ -432,6 +445,7 @@ public final class SimNode {
         cluster.trace("restore", id);
         disk = FaultyDisk.holding(files);
         mustRefuse = false;
+        cluster.lostDisks().restored();
         cluster.lostDisk(id, unnoticed);
         if (!unnoticed) {
             cluster.putBack();

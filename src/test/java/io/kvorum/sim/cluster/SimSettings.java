@@ -157,10 +157,25 @@ public record SimSettings(
                 endingPercent);
     }
 
+    /** The same with other numbers of machines and calls. */
+    public SimSettings sized(int otherNodes, int otherSpare, int otherOperations) {
+        return with(otherNodes, otherSpare, otherOperations, thinkMillis, keepSeconds, endingPercent);
+    }
+
     private SimSettings with(int otherThinkMillis, int otherKeepSeconds, int otherEndingPercent) {
+        return with(nodes, spare, operations, otherThinkMillis, otherKeepSeconds, otherEndingPercent);
+    }
+
+    private SimSettings with(
+            int otherNodes,
+            int otherSpare,
+            int otherOperations,
+            int otherThinkMillis,
+            int otherKeepSeconds,
+            int otherEndingPercent) {
         return new SimSettings(
-                nodes,
-                spare,
+                otherNodes,
+                otherSpare,
                 spec,
                 policy,
                 repair,
@@ -172,7 +187,7 @@ public record SimSettings(
                 snapshotMillis,
                 peerTimeoutMillis,
                 clients,
-                operations,
+                otherOperations,
                 coldKeys,
                 otherThinkMillis,
                 otherKeepSeconds,

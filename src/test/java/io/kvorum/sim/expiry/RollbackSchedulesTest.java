@@ -3,9 +3,14 @@ package io.kvorum.sim.expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
+import io.kvorum.storage.metadata.SealedJson;
+import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Versions;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -16,15 +21,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes start on copies of their files that were taken while they ran. */
 @Tag("long")
 class RollbackSchedulesTest {
+    private static final MemorySettings SMALL = new MemorySettings(4_000, 1 << 20, 0, 0, 2_048);
+
     private RoomScript script;
 
     /** Yields files of the second node with one key that stays, and one that has been deleted and purged since. */
     private Map<String, byte[]> filesFromBeforePurge(EngineType engine, String policy, boolean reserved) {
-        script = new RoomScript(engine, "{'conflicts':'" + policy + "'}");
+        script = new RoomScript(engine, Tuning.AMPLE_MEMORY, 2, "{'conflicts':'" + policy + "'}");
         RequestOptions options = reserved ? RoomScript.IF_ABSENT : RequestOptions.NONE;
         script.write("used", "voucher", options);
         script.write("kept", "v", options);
@@ -81,6 +89,8 @@ class RollbackSchedulesTest {
         assertThat(setAside(script.b)).isEmpty();
         assertThat(script.tryWrite(script.b, "used", "new", RequestOptions.NONE))
                 .hasMessageContaining("started with outdated data");
+        assertThat(script.tryWrite(script.b, "unused", "new", RequestOptions.NONE))
+                .isNull();
         script.startAll();
         assertThat(script.copies("used")).isEmpty();
     }
@@ -123,8 +133,7 @@ class RollbackSchedulesTest {
     void nothing_is_purged_while_a_member_could_vouch_for_the_old_files() {
         script = new RoomScript(EngineType.MEMORY, "{}");
         script.write("used", "voucher", RoomScript.IF_ABSENT);
-        script.cluster.network().link(script.b.id(), script.c.id()).cut = true;
-        script.cluster.network().link(script.c.id(), script.b.id()).cut = true;
+        script.cut(script.b, script.c, true);
         script.delete("used");
 
         script.pass(45);
@@ -136,7 +145,7 @@ class RollbackSchedulesTest {
     void all_nodes_are_restored_from_copies_of_different_moments() {
         filesFromBeforePurge(EngineType.MEMORY, "lww", false);
         Map<SimNode, Map<String, byte[]>> copies = new LinkedHashMap<>();
-        for (SimNode node : script.cluster.nodes()) {
+        for (SimNode node : script.cluster.running()) {
             script.put(node.id(), "v");
             script.pass(7);
             copies.put(node, node.backup());
@@ -149,6 +158,186 @@ class RollbackSchedulesTest {
 
         assertThat(List.of("kept", "node1", "node2", "node3"))
                 .allSatisfy(key -> assertThat(script.copies(key)).hasSize(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void value_of_a_majority_outlasts_a_rollback_beside_a_full_replica(boolean ofAllDisks) {
+        script = new RoomScript(EngineType.MEMORY, "{}");
+        script.c.kill();
+        script.c.limitMemory(SMALL);
+        script.startAll();
+        script.put("junk", "v");
+        for (int page = 0; page < 12; page++) {
+            script.put("page" + page, "x".repeat(400));
+            script.pass(1);
+        }
+        script.put("account", "100");
+        script.pass(2);
+        script.delete("junk");
+        script.within(90, "the purge", () -> script.isPurged("junk"));
+        assertThat(script.c.held("account")).isNull();
+        Map<SimNode, Map<String, byte[]>> copies = new LinkedHashMap<>();
+        for (SimNode node : ofAllDisks ? List.of(script.a, script.b, script.c) : List.of(script.a, script.b)) {
+            copies.put(node, node.backup());
+            script.put("page0", node.id().repeat(80));
+            script.pass(8);
+        }
+
+        copies.forEach(RollbackSchedulesTest::rollBack);
+        script.startAll();
+
+        assertThat(script.copies("account")).hasSizeGreaterThan(1).containsOnly("100");
+        assertThat(script.cluster.coverage().times("old values kept in doubt")).isEqualTo(2);
+        assertThat(script.cluster.nodes()).allMatch(node -> setAside(node).isEmpty());
+    }
+
+    private void requireSetAside() {
+        script.pass(15);
+        assertThat(script.copies("used")).isEmpty();
+        assertThat(setAside(script.b)).containsOnlyOnce("voucher").doesNotContain("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void purged_value_is_set_aside_after_all_other_disks_were_rebuilt(boolean reserved) {
+        Map<String, byte[]> files = filesFromBeforePurge(EngineType.MEMORY, "lww", reserved);
+        for (SimNode other : List.of(script.a, script.c)) {
+            other.kill();
+            other.wipe();
+            script.startAll();
+        }
+        script.a.losePower();
+        script.c.losePower();
+
+        rollBackSecondNode(files);
+        script.startAll();
+
+        requireSetAside();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void purged_value_is_set_aside_after_all_other_members_were_replaced(boolean reserved) {
+        Map<String, byte[]> files = filesFromBeforePurge(EngineType.MEMORY, "lww", reserved);
+        script.join();
+        script.join();
+        for (SimNode other : List.of(script.a, script.c)) {
+            script.remove(other);
+        }
+        script.a.stop();
+        script.c.stop();
+
+        rollBackSecondNode(files);
+        script.start(script.b);
+
+        requireSetAside();
+    }
+
+    @Test
+    void directories_that_inherited_nothing_learn_the_age_of_their_cluster_at_the_next_purge() {
+        script = new RoomScript(EngineType.MEMORY, "{}");
+        script.put("used", "voucher");
+        script.pass(1);
+        Map<String, byte[]> files = script.b.backup();
+        script.pass(10);
+        for (SimNode other : List.of(script.a, script.c)) {
+            other.kill();
+            byte[] young = new SealedJson()
+                    .put("sinceMillis", other.clock().wallMillis())
+                    .put("tombstonesMillis", 0)
+                    .seal();
+            Map<String, byte[]> own = other.backup();
+            own.put("purged.json", young);
+            other.restore(own, true);
+            script.startAll();
+        }
+        for (String key : List.of("used", "one", "two", "three", "four", "five")) {
+            script.delete(key);
+        }
+        script.within(90, "the purge", () -> script.isPurged("used") && script.isPurged("five"));
+
+        rollBackSecondNode(files);
+        script.startAll();
+
+        requireSetAside();
+    }
+
+    @Test
+    void member_that_joined_while_the_node_was_down_cannot_vouch_for_its_files() {
+        rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
+        script.pass(3);
+        SimNode newcomer = script.join();
+        script.start();
+        script.remove(script.c);
+        script.c.stop();
+        script.cut(script.a, script.b, true);
+        script.b.start();
+        script.pass(25);
+
+        assertThat(newcomer.held("used")).isNull();
+        script.cut(script.a, script.b, false);
+        script.start();
+        requireSetAside();
+    }
+
+    @Test
+    void newcomers_that_wait_for_the_old_files_are_witnesses() {
+        rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
+        script.pass(3);
+        List<SimNode> newcomers = script.cluster.nodes().subList(3, 5);
+        newcomers.forEach(SimNode::start);
+        script.pass(10);
+
+        script.start(script.b);
+
+        requireSetAside();
+    }
+
+    @Test
+    void value_is_kept_beside_a_replica_that_can_only_be_rebuilt_from_the_old_files() {
+        rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
+        script.c.kill();
+        script.c.wipe();
+
+        script.startAll();
+
+        assertThat(script.copies("used")).isNotEmpty();
+        assertThat(script.cluster.coverage().times("old values kept in doubt")).isOne();
+    }
+
+    @Test
+    void write_before_the_first_contact_spreads_no_purged_sibling() {
+        rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "siblings", false));
+        script.cut(script.a, script.b, true);
+        script.cut(script.c, script.b, true);
+        script.b.start();
+        script.pass(3);
+
+        assertThat(script.tryWrite(script.b, "used", "new", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE)))
+                .hasMessageContaining("started with outdated data");
+        script.cluster.network().healAll();
+        script.start();
+        requireSetAside();
+    }
+
+    /** At the first level no member list says that all members have taken over from a node that has left. */
+    @Test
+    void rebuilt_node_takes_no_purged_value_from_a_node_that_has_left() {
+        script = new RoomScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{'cluster':{'maxLevel':1}}");
+        script.put("used", "voucher");
+        script.join();
+        script.start();
+        script.remove(script.c);
+        script.delete("used");
+        script.within(90, "the purge", () -> script.a.held("used") == null && script.b.held("used") == null);
+
+        script.b.kill();
+        script.b.wipe();
+        script.startAll();
+
+        assertThat(script.c.state("used").values()).isNotEmpty();
+        assertThat(script.b.held("used")).isNull();
     }
 
     @Test

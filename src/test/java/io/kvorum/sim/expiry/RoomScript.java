@@ -24,6 +24,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Three simulated nodes, which a test fills, empties and rolls back. */
 final class RoomScript {
@@ -38,10 +39,15 @@ final class RoomScript {
 
     /** @param settings JSON with single quotes, over those of {@link SimSettings#purging} */
     RoomScript(EngineType engine, MemorySettings memory, String settings) {
+        this(engine, memory, 0, settings);
+    }
+
+    /** @param spare so many further machines may {@link #join} */
+    RoomScript(EngineType engine, MemorySettings memory, int spare, String settings) {
         cluster = new SimCluster(
-                SimSettings.ofThreeNodes().purging(),
+                SimSettings.of(3, spare).purging(),
                 new JsonObject(settings.replace('\'', '"')),
-                Collections.nCopies(3, SimBuild.TODAY),
+                Collections.nCopies(3 + spare, SimBuild.TODAY),
                 1,
                 Boolean.getBoolean("script.log") ? System.out::println : null);
         cluster.tune(
@@ -61,10 +67,37 @@ final class RoomScript {
     }
 
     void startAll() {
-        cluster.nodes().forEach(SimNode::start);
-        within(60, "all nodes serve", () -> cluster.nodes().stream()
+        start(a, b, c);
+    }
+
+    /** Starts these nodes, and waits until all that run serve. */
+    void start(SimNode... nodes) {
+        Stream.of(nodes).forEach(SimNode::start);
+        within(60, "all nodes serve", () -> cluster.running().stream()
                 .allMatch(node -> node.isUp() && !node.process().isReceiving()));
         pass(3);
+    }
+
+    /** Starts the next spare machine, and waits until it is a member. */
+    SimNode join() {
+        SimNode node = cluster.nodes().stream()
+                .filter(spare -> !spare.wasStarted())
+                .findFirst()
+                .orElseThrow();
+        node.start();
+        within(60, "the join", () -> node.isUp() && node.process().topology().isMember(node.id()));
+        return node;
+    }
+
+    /** Removes a member, which keeps running. */
+    void remove(SimNode node) {
+        assertThat(ask(node, new CoordinatorMessages.Leave(node.id())).cause()).isNull();
+        start();
+    }
+
+    void cut(SimNode one, SimNode other, boolean cut) {
+        cluster.network().link(one.id(), other.id()).cut = cut;
+        cluster.network().link(other.id(), one.id()).cut = cut;
     }
 
     /** Yields the failure, or null. A null value deletes. */

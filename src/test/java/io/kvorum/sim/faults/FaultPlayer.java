@@ -48,7 +48,7 @@ public final class FaultPlayer {
     }
 
     /** Lets something happen, unless all faults are over by then. */
-    private void after(long millis, Runnable body) {
+    void after(long millis, Runnable body) {
         cluster.time().after(millis * 1_000_000, () -> {
             if (!over) {
                 body.run();
@@ -222,7 +222,7 @@ public final class FaultPlayer {
         }
     }
 
-    private void replaceDisk(SimNode node, long downMillis, Runnable replace) {
+    void replaceDisk(SimNode node, long downMillis, Runnable replace) {
         if (node.isRunning()) {
             node.kill();
             node.leaveDown();
@@ -290,7 +290,9 @@ public final class FaultPlayer {
             node.slowDisk(0);
             node.clock().skew(0);
             node.resume();
-            if (needsMemory || node.isTooOld()) {
+            boolean isSmall = !node.memory().equals(cluster.tuning().memory());
+            node.limitMemory(null);
+            if (needsMemory || isSmall || node.isTooOld()) {
                 node.kill();
             }
             if (everStarted) {

@@ -1,0 +1,149 @@
+package io.kvorum.sim.faults;
+
+import io.kvorum.sim.clients.SimClient;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Upgrade;
+import io.kvorum.sim.faults.Fault.Kind;
+import io.kvorum.storage.table.MemorySettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * Disks that are copied while their nodes run, each at its own moment, and put back together after tombstones have been purged.
+ *
+ * @param faults the changes of members and machines that belong to the story
+ * @param fullNode the number of a node with too little memory for its keys; -1 for none
+ * @param keepsLives false if the operator removes {@code lives.json} from the copies
+ */
+public record Rollback(
+        Extent extent, SimSettings settings, List<Copy> copies, List<Fault> faults, int fullNode, boolean keepsLives) {
+    /** Long enough for a value to be written, copied, deleted and purged. */
+    private static final int CALLS_PER_CLIENT = 120;
+
+    private static final long PUT_BACK_MILLIS = 105_000;
+
+    /** These keys are written once, and fill the small node. Every second one is deleted after the first copy. */
+    private static final int KEYS = 16;
+
+    private static final long DELETE_MILLIS = 15_000;
+    private static final int MAX_NODES = 5;
+    private static final int SPARE_NODES = 3;
+    private static final MemorySettings SMALL_MEMORY = new MemorySettings(4_000, 12_000, 0, 0, 2_048);
+
+    /** Whose disks go back. */
+    public enum Extent {
+        ONE,
+        /** The cluster grows after the copy, and the other founders leave or lose their disks one after the other. */
+        ONE_AFTER_REPLACEMENTS,
+        SEVERAL,
+        ALL
+    }
+
+    /** @param downMillis how long the node stays down when its files are put back */
+    public record Copy(int node, long atMillis, long downMillis) {}
+
+    /** Every third seed has a rollback, so the extent goes by the third of the seed. */
+    public static Rollback draw(long seed, SimSettings drawn) {
+        Random random = new Random(seed * Upgrade.SPREAD + 7);
+        Extent extent = Extent.values()[(int) (seed / 3 % Extent.values().length)];
+        int nodes = Math.min(MAX_NODES, drawn.nodes());
+        SimSettings settings = drawn.purging().sized(nodes, SPARE_NODES, CALLS_PER_CLIENT * drawn.clients());
+        List<Integer> order = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
+        Collections.shuffle(order, random);
+        List<Fault> faults = new ArrayList<>();
+        List<Copy> copies = new ArrayList<>();
+        if (extent == Extent.ONE || extent == Extent.ONE_AFTER_REPLACEMENTS) {
+            copies.add(new Copy(order.get(0), DELETE_MILLIS - random.nextInt(6_000), downMillis(random)));
+            if (extent == Extent.ONE_AFTER_REPLACEMENTS) {
+                replace(order.subList(1, nodes), faults, random);
+            }
+        } else {
+            if (random.nextBoolean()) {
+                faults.add(new Fault(Kind.JOIN, random.nextInt(60_000), 0, 0, 0, 0));
+            }
+            List<Integer> reverted = extent == Extent.ALL
+                    ? IntStream.range(0, nodes + SPARE_NODES).boxed().toList()
+                    : order.subList(0, 2 + random.nextInt(nodes - 2));
+            int withinMillis = List.of(3_000, 20_000, 90_000).get(random.nextInt(3));
+            reverted.forEach(node -> copies.add(
+                    new Copy(node, PUT_BACK_MILLIS - 8_000 - random.nextInt(withinMillis), downMillis(random))));
+        }
+        // A full node would never finish taking over from those that are replaced.
+        boolean hasFullNode = extent != Extent.ONE_AFTER_REPLACEMENTS && random.nextBoolean();
+        return new Rollback(
+                extent, settings, copies, faults, hasFullNode ? order.get(nodes - 1) : -1, random.nextInt(3) > 0);
+    }
+
+    private static long downMillis(Random random) {
+        return 300 + (random.nextBoolean() ? 0 : random.nextInt(12_000));
+    }
+
+    /** Late, so that the new machines have seen few purges of their own or none. */
+    private static void replace(List<Integer> founders, List<Fault> faults, Random random) {
+        long atMillis = PUT_BACK_MILLIS - 8_000L * founders.size();
+        int joined = 0;
+        for (int founder : founders) {
+            if (joined < SPARE_NODES && random.nextBoolean()) {
+                faults.add(new Fault(Kind.JOIN, atMillis, 0, 0, 0, 0));
+                faults.add(new Fault(Kind.LEAVE, atMillis + 4_000, 0, founder, founder, 0));
+                joined++;
+            } else {
+                faults.add(new Fault(Kind.EMPTY_DISK, atMillis, 300, founder, founder, 0));
+            }
+            atMillis += 8_000;
+        }
+    }
+
+    /** To be called before the nodes start. */
+    public void prepare(SimCluster cluster) {
+        if (fullNode >= 0) {
+            cluster.nodes().get(fullNode).limitMemory(SMALL_MEMORY);
+        }
+    }
+
+    /** Takes the copies at their moments, and puts them back. A machine that had no files at its moment keeps what it has. */
+    public void play(SimCluster cluster, FaultPlayer player, Random random) {
+        SimClient client = new SimClient(cluster, "archivist", random);
+        for (int i = 0; i < KEYS; i++) {
+            String key = "archive" + i;
+            player.after(500L * i, () -> write(cluster, client, key, key + ".".repeat(400), random));
+            if (i % 2 == 0) {
+                player.after(DELETE_MILLIS + 100L * i, () -> write(cluster, client, key, null, random));
+            }
+        }
+        for (Copy copy : copies) {
+            SimNode node = cluster.nodes().get(copy.node());
+            player.after(copy.atMillis(), () -> {
+                Map<String, byte[]> files = node.backup();
+                if (!keepsLives) {
+                    files.remove("lives.json");
+                }
+                if (files.containsKey("cluster.json")) {
+                    cluster.trace("copy", node.id());
+                    player.after(
+                            PUT_BACK_MILLIS - copy.atMillis(),
+                            () -> player.replaceDisk(node, copy.downMillis(), () -> putBack(cluster, node, files)));
+                }
+            });
+        }
+    }
+
+    private static void write(SimCluster cluster, SimClient client, String key, String valueOrNull, Random random) {
+        List<SimNode> running = cluster.running();
+        if (!running.isEmpty()) {
+            client.write(running.get(random.nextInt(running.size())), key, valueOrNull, 0, null, null, result -> {});
+        }
+    }
+
+    /** With {@code lives.json}, or beside other old disks, a node may not notice that it lacks the last few writes. */
+    private void putBack(SimCluster cluster, SimNode node, Map<String, byte[]> files) {
+        cluster.coverage().count("rollback of " + extent);
+        node.restore(files, keepsLives || copies.size() > 1);
+    }
+}
