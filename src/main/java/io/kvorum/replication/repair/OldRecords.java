@@ -95,8 +95,9 @@ public final class OldRecords {
 
     /** Merges a record of another node. */
     public Appended merge(Record record, Function<Record, Appended> into) {
-        // Where nothing was held nobody can have fetched what the record supersedes.
-        boolean replaces = retention.isLimited()
+        // Where nothing was held nobody can have fetched what the record supersedes. A record without writes, such as
+        // the announcement of a repeat, has no age and supersedes nothing.
+        boolean replaces = record.versioned().wasWritten()
                 && retention.isOld(record, clock.wallMillis())
                 && (engine.isPending(record.key()) || engine.find(record.key()) != null);
         Appended appended = into.apply(record);

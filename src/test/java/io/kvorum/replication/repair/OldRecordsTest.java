@@ -20,8 +20,10 @@ import io.kvorum.testing.ManualBackground;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import io.kvorum.version.Versioned;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import java.util.List;
@@ -110,6 +112,21 @@ class OldRecordsTest {
 
         assertThat(purge("deleted")).isNull();
         storage.handle(new TakeSnapshot());
+        settle();
+
+        assertThat(purge("deleted")).isEqualTo(List.of(true));
+    }
+
+    @Test
+    void repeat_of_a_write_to_another_key_holds_no_purge_up() {
+        merge(Versions.first("deleted", "node2@1", longAgo, null));
+        merge(Versions.first("busy", "node2@1", longAgo, "v"));
+        settle();
+
+        merge(Record.of(
+                "busy",
+                Versioned.barringRoundsUpTo(
+                        HybridTimestamp.ofMillis(time.clock().wallMillis()))));
         settle();
 
         assertThat(purge("deleted")).isEqualTo(List.of(true));
