@@ -45,13 +45,13 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <vertx.version>5.2.3</vertx.version>
-    <!-- With 4.2.21 a JVM that closes event loops of io_uring aborts: "unaligned tcache chunk detected". -->
-    <netty.version>4.2.20.Final</netty.version>
-    <jackson.version>2.23.0</jackson.version>
+    <!-- ClosedLoopsTest must pass with a new version: 4.2.21 aborts a JVM that closes event loops of io_uring. -->
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <hash4j.version>0.31.0</hash4j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- Without a classifier the jar has the native code of all systems. -->
@@ -62,8 +62,8 @@
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jmh.version>1.37</jmh.version>
     <lincheck.version>3.7</lincheck.version>

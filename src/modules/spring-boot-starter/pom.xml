@@ -19,8 +19,8 @@
     <module.name>io.kvorum.spring</module.name>
     <!-- Compiled against the oldest versions that it supports. The example spring-boot-4 runs it under the newest. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring-cloud-context.version>4.3.0</spring-cloud-context.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <spring-cloud-context.version>4.3.3</spring-cloud-context.version>
     <shedlock.version>6.6.1</shedlock.version>
   </properties>
 
