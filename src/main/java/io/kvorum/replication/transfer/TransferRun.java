@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * One pull of key ranges from all sources side by side. Each source has one page under way, and is asked for the next
@@ -138,10 +137,11 @@ final class TransferRun {
 
     /** The sources that have yet to give all that they have now. */
     Set<String> awaited() {
-        return pulls.values().stream()
-                .filter(pull -> !pull.receiving)
-                .map(pull -> pull.lastKnown.id())
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> awaited = instead == null ? new TreeSet<>() : instead.awaited();
+        pulls.values().stream()
+                .filter(pull -> !pull.receiving && !pull.deferred)
+                .forEach(pull -> awaited.add(pull.lastKnown.id()));
+        return awaited;
     }
 
     /** Whether a source was given up or passed over, so that this node may never get what that source acknowledged. */

@@ -245,8 +245,10 @@ class RangeTransferTest {
         transfer.changed(later, ring(left), ring(later));
         calls.removeIf(call -> call.request().members().contains("node2"));
         end("node3");
+        assertThat(transfer.awaited()).containsExactly("node5");
         end("node5");
         end("node3");
+        assertThat(transfer.awaited()).containsExactly("node5");
         assertThat(calls).noneMatch(call -> call.source().id().equals("node2"));
 
         endLacking("node5");

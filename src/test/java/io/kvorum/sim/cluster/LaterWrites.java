@@ -43,6 +43,7 @@ public final class LaterWrites {
         private final HybridTimestamp timestamp;
         private final History.Write told;
         private final List<String> holders = new ArrayList<>();
+        private final long beganNanos = cluster.time().nowNanos();
 
         Write(Record record, HybridTimestamp timestamp, History.Write told) {
             this.record = record;
@@ -85,9 +86,16 @@ public final class LaterWrites {
                         record.versioned().context(),
                         timestamp,
                         List.copyOf(holders),
-                        cluster.knowsNewestMembers(node)
+                        !outlastedRebuild()
+                                && cluster.knowsNewestMembers(node)
                                 && hasQuorumIn(node.process().topology()));
             }
+        }
+
+        /** A coordinator gives up at its deadline. Later than that, a holder may have lost its disk and been rebuilt without the write. */
+        private boolean outlastedRebuild() {
+            return cluster.lastLossNanos() >= beganNanos
+                    && cluster.time().nowNanos() - beganNanos > SimSettings.TIMEOUT_MILLIS * 1_000_000;
         }
 
         /** A coordinator would also wait for the next replicas of a move, and for those that took the key over during the write. */
