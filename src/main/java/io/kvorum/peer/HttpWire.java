@@ -21,6 +21,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -152,7 +153,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient through) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
         if (AddressCache.isLiteral(options.getHost())) {
-            return dialer.dial(through, options, node);
+            return dial(through, options, node);
         }
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
         return addresses
@@ -168,12 +169,21 @@ public final class HttpWire implements Wire, AutoCloseable {
         long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime());
         options.setServer(SocketAddress.inetSocketAddress(options.getPort(), address))
                 .setConnectTimeout(Math.max(1, left / found.size()));
-        return dialer.dial(through, options, node).recover(failure -> {
+        return dial(through, options, node).recover(failure -> {
             addresses.tryLast(options.getHost(), address);
             return others.isEmpty() || failure instanceof ConnectionPoolTooBusyException
                     ? Future.failedFuture(failure)
                     : connect(options, through, node, others, deadlineNanos);
         });
+    }
+
+    /** Timers still make calls while the node stops, and a closed client throws. */
+    private Future<HttpClientRequest> dial(HttpClient through, RequestOptions options, String node) {
+        try {
+            return dialer.dial(through, options, node);
+        } catch (IllegalStateException closed) {
+            return Future.failedFuture(new ConnectException("this node is stopping (" + closed.getMessage() + ")"));
+        }
     }
 
     /** Why a call was not sent: without a connection in time nothing was, and that is certain. */

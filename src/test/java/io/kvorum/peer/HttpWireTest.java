@@ -193,4 +193,14 @@ class HttpWireTest {
         assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
         assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
     }
+
+    @Test
+    void a_call_after_the_close_fails_as_unsent_and_does_not_throw() {
+        wire.close();
+
+        Future<Wire.Reply> reply =
+                wire.call(new Wire.Call("GET", "127.0.0.1:" + peer.actualPort(), PING, Map.of(), null, null, PATIENCE));
+
+        assertThat(reply.cause()).isInstanceOf(ConnectException.class);
+    }
 }
