@@ -53,6 +53,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -231,6 +233,7 @@ public final class Node {
         fronts = loops.fronts().stream()
                 .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
                 .toList();
+        Future<?> jsonLoaded = vertx.executeBlocking(Node::loadJsonMapper, false);
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> listen())
@@ -256,8 +259,17 @@ public final class Node {
                 .compose(this::deploy)
                 .compose(deployed -> deploy(new SnapshotVerticle(
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
-                .compose(deployed -> coordinator.open(this::loseCluster))
+                .compose(deployed -> jsonLoaded)
+                .compose(loaded -> coordinator.open(this::loseCluster))
                 .onSuccess(ready -> becomeReady());
+    }
+
+    /**
+     * The first use of Vert.x's JSON loads hundreds of classes, which takes seconds on a fraction of a core. On an event loop, that would
+     * make the node miss its peers' calls and refuse the writes that waited.
+     */
+    private static JsonObject loadJsonMapper() {
+        return new JsonObject(JsonObject.of("list", JsonArray.of(1L, "text")).toBuffer());
     }
 
     private void becomeReady() {

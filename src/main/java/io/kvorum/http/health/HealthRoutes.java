@@ -16,6 +16,7 @@ import io.kvorum.json.JsonBytes;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.request.Abandonment;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -84,11 +85,13 @@ public final class HealthRoutes {
         if (serving.hasServed()) {
             return Future.succeededFuture(Answer.json(SERVING));
         }
+        // As for the most impatient write that could have come in place of this request.
+        Abandonment ofWrite = exchange.abandonment(0);
         return bus.ask(new GetCluster(), PART_TIMEOUT_MILLIS).transform(asked -> {
             if (asked.failed()) {
                 throw ServingCheck.refusal("unreached", "The node is too busy to report which members it can reach");
             }
-            serving.require(reached(asked.result()));
+            serving.require(reached(asked.result()), ofWrite.reason() != null);
             return Future.succeededFuture(Answer.json(SERVING));
         });
     }

@@ -67,9 +67,10 @@ public final class ServingCheck {
      * Returns if the node serves. The reasons name no member, because anybody may ask.
      *
      * @param reached the members that this node takes for up
+     * @param isCatchingUp whether writes are being refused because the event loop stood still, as it does in a slow start
      * @throws KvorumException NOT_READY with the reason as {@code stage}
      */
-    synchronized void require(Collection<String> reached) {
+    synchronized void require(Collection<String> reached, boolean isCatchingUp) {
         Topology known = requireCluster();
         if (hasServed) {
             return;
@@ -93,6 +94,9 @@ public final class ServingCheck {
                     "Waiting for " + missing + (missing == 1 ? " peer" : " peers")
                             + " to connect to this node. If this persists, check that"
                             + " all members can reach this node's http.advertised address");
+        }
+        if (isCatchingUp) {
+            throw refusal("warming_up", "The node is catching up after a slow start. This takes a few seconds");
         }
         if (warmUp != null && known.memberIds().size() > 1 && !warmUp.isOver()) {
             throw refusal("warming_up", "The node is warming up after a restart. This takes a few seconds");

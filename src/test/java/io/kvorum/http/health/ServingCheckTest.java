@@ -23,10 +23,11 @@ class ServingCheckTest {
 
     private final ManualClock clock = new ManualClock();
     private long compilerMillis = 5_000;
+    private boolean isCatchingUp;
 
     private Object stage(String... reached) {
         try {
-            check.require(List.of(reached));
+            check.require(List.of(reached), isCatchingUp);
             return "serving";
         } catch (KvorumException refusal) {
             return refusal.facts().get("stage");
@@ -40,6 +41,17 @@ class ServingCheckTest {
         assertThat(stage("a", "b", "c")).isEqualTo("unreached");
         check.pinged("c", UP);
         assertThat(stage("a", "b", "c")).isEqualTo("serving");
+    }
+
+    @Test
+    void node_does_not_begin_to_serve_while_a_stall_of_its_start_makes_it_refuse_writes() {
+        check.pinged("b", UP);
+        isCatchingUp = true;
+        assertThat(stage("a", "b")).isEqualTo("warming_up");
+        isCatchingUp = false;
+        assertThat(stage("a", "b")).isEqualTo("serving");
+        isCatchingUp = true;
+        assertThat(stage("a", "b")).as("after a later pause").isEqualTo("serving");
     }
 
     @Test
