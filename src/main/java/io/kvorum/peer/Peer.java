@@ -50,8 +50,11 @@ final class Peer {
     /** Null while no call has failed. */
     private FailedCall lastFailed;
 
-    /** @param wasSlow whether the failure took a good part of a timeout to show */
-    record FailedCall(KvorumException why, long beganNanos, boolean wasSlow) {}
+    /**
+     * @param wasSlow whether the failure took a good part of a timeout to show
+     * @param metProxy whether something else takes the calls at the peer's address, and fails them with an unknown outcome
+     */
+    record FailedCall(KvorumException why, long beganNanos, boolean wasSlow, boolean metProxy) {}
 
     Peer(String node, String address, PeerHealth health, Clock clock) {
         this.node = node;
@@ -127,7 +130,7 @@ final class Peer {
 
     /** If the peer is down and silent, no request is used to probe it until it answers again. */
     synchronized void leaveToPings() {
-        isLeftToPings = !health.reachable() && lastFailed.wasSlow();
+        isLeftToPings = !health.reachable() && (lastFailed.wasSlow() || lastFailed.metProxy());
     }
 
     boolean isLeftToPings() {
@@ -189,6 +192,8 @@ final class Peer {
     synchronized void failed(FailedCall call, String reason) {
         answers = false;
         lastFailed = call;
+        // A closed port refuses a request that probes it definitely. A proxy would leave each such write in doubt.
+        isLeftToPings |= call.metProxy();
         KvorumException why = call.why();
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {

@@ -54,7 +54,7 @@ final class PeerHttp {
 
     /**
      * @param topology the topology in force, which the headers tell
-     * @param observer sees every answer, whatever its status, and where it came from, for what its headers tell of the peer's
+     * @param observer sees every answer of a node, whatever its status, and where it came from, for what its headers tell of the peer's
      *     topology
      */
     PeerHttp(
@@ -109,6 +109,9 @@ final class PeerHttp {
                         call.request().apply(question),
                         timeoutMillis))
                 .compose(reply -> {
+                    if (!isFromNode(reply)) {
+                        return Future.failedFuture(new ProxyReplyException(reply.status()));
+                    }
                     if (isTurnedAway(reply)) {
                         return Future.failedFuture(new ConnectException("it " + denial(reply)));
                     }
@@ -164,6 +167,16 @@ final class PeerHttp {
         return headers;
     }
 
+    /**
+     * Whether a node wrote the reply, and not a proxy in its place. A node refuses only with a problem document of its own, sometimes
+     * before it has named itself. A success names the node, and never the cluster, as a reply does that echoes the call's headers.
+     */
+    static boolean isFromNode(Wire.Reply reply) {
+        return reply.status() / 100 == 2
+                ? reply.header(InternalHeaders.NODE) != null && reply.header(InternalHeaders.CLUSTER) == null
+                : ownProblem(reply) != null;
+    }
+
     /** Whether the other did not let this node in. That is as if it were down, and no refusal for this node's clients to hear. */
     static boolean isTurnedAway(Wire.Reply reply) {
         return reply.status() / 100 == 4 && AT_THE_DOOR.contains(problem(reply).code());
@@ -178,16 +191,27 @@ final class PeerHttp {
     }
 
     static KvorumException problem(Wire.Reply response) {
+        KvorumException problem = ownProblem(response);
+        return problem != null
+                ? problem
+                : new KvorumException(
+                        FailureCode.OUTCOME_UNKNOWN,
+                        "Unexpected HTTP " + response.status() + " response, possibly from a proxy");
+    }
+
+    /** Null unless the body is a node's problem document. The errors of proxies have codes such as "unavailable" too. */
+    private static KvorumException ownProblem(Wire.Reply response) {
         try {
             JsonObject problem = new JsonObject(response.body());
+            if (!problem.getString("type", "").startsWith(ProblemJson.TYPE_PREFIX)) {
+                return null;
+            }
             FailureCode code =
                     FailureCode.fromCode(problem.getString("code", "")).orElse(FailureCode.OUTCOME_UNKNOWN);
             return new KvorumException(
                     code, problem.getString("detail", "no detail given"), ProblemJson.facts(problem.getMap()));
         } catch (RuntimeException notAProblem) {
-            return new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN,
-                    "Unexpected HTTP " + response.status() + " response, possibly from a proxy");
+            return null;
         }
     }
 
@@ -249,7 +273,7 @@ final class PeerHttp {
     }
 
     /**
-     * Whether the failure speaks against the peer's life rather than against the request: a peer that answered is there,
+     * Whether the failure speaks against the peer's life rather than against the request: a peer that answered itself is there,
      * whatever it answered, unless it says itself that it is starting or stopping, another node, or not of this cluster.
      *
      * @param failure as {@link #call} gave it

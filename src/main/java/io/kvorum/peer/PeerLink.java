@@ -1,6 +1,7 @@
 package io.kvorum.peer;
 
 import io.kvorum.cluster.Sickness;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.FetchCodec;
@@ -168,6 +169,7 @@ final class PeerLink {
     /** Asks the peer, be it down or not. */
     <Q, A> Future<A> send(PeerCall<Q, A> call, Q question, long timeoutMillis) {
         long beganNanos = clock.nanoTime();
+        boolean isProbe = !peer.reachable();
         return http.call(call, question, peer.node(), peer.address(), timeoutMillis)
                 .compose(reply -> PeerHttp.from(peer.node(), reply))
                 .onSuccess(reply -> peer.answered(reply.header(Sickness.HEADER)))
@@ -176,7 +178,11 @@ final class PeerLink {
                     if (isAgainstPeer(failure, call, timeoutMillis)) {
                         long tookMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
                         boolean wasSlow = tookMillis >= fairMillis;
-                        peer.failed(new Peer.FailedCall(known, beganNanos, wasSlow), PeerHttp.reason(failure));
+                        // A TCP proxy says nothing, but keeps accepting connections and dropping them.
+                        boolean wasDropped = isProbe && !wasSlow && known.code() == FailureCode.OUTCOME_UNKNOWN;
+                        boolean metProxy = failure instanceof ProxyReplyException || wasDropped;
+                        peer.failed(
+                                new Peer.FailedCall(known, beganNanos, wasSlow, metProxy), PeerHttp.reason(failure));
                         failWaiting();
                     } else if (failure instanceof KvorumException) {
                         peer.answered();
@@ -191,6 +197,10 @@ final class PeerLink {
     }
 
     private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
+        if (failure instanceof ProxyReplyException proxy && proxy.isTooLarge()) {
+            // Smaller calls may still pass, and a ping finds out whether they do.
+            return call.route().type() == null;
+        }
         // How long a forwarded write takes is up to the client's patience and the other replicas, not to who takes it.
         // And a node that lists its keys for the first time has to sort them.
         boolean mayTakeLonger = PeerCalls.isForward(call.route().path())

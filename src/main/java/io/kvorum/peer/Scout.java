@@ -80,7 +80,8 @@ public final class Scout {
             return State.UNREACHABLE;
         }
         boolean isAbsent = (failure instanceof SocketException && !(failure instanceof TlsFailures.HandshakeException))
-                || failure instanceof UnknownHostException;
+                || failure instanceof UnknownHostException
+                || failure instanceof ProxyReplyException;
         return isAbsent ? State.NOBODY : State.UNKNOWN;
     }
 
@@ -89,7 +90,7 @@ public final class Scout {
             return Sighting.unanswered(address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denial(reply));
         }
         String node = reply.header(InternalHeaders.NODE);
-        if (node == null) {
+        if (node == null || !PeerHttp.isFromNode(reply)) {
             return Sighting.nobody(address, "The server at " + address + " is not a Kvorum node");
         }
         String life = reply.header(InternalHeaders.LIFE);

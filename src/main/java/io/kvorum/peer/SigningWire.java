@@ -60,14 +60,17 @@ public final class SigningWire implements Wire {
         if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
             return Future.succeededFuture(reply);
         }
-        return Future.failedFuture(new UnusableReplyException(described(reply)));
+        return Future.failedFuture(
+                PeerHttp.isFromNode(reply)
+                        ? new UnusableReplyException(described(reply))
+                        : new ProxyReplyException(reply.status()));
     }
 
     private static String described(Reply unverified) {
         String advice = ". If this persists, check that both nodes have the same secret in access.clusterSecretFile";
         KvorumException problem = unverified.status() / 100 == 2 ? null : PeerHttp.problem(unverified);
         if (problem == null || problem.code() == FailureCode.OUTCOME_UNKNOWN) {
-            return "it (or a proxy) sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
+            return "it sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
         }
         String said = "it sent a response with no valid signature, saying \""
                 + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";

@@ -3,7 +3,7 @@ package io.kvorum.peer;
 import java.io.IOException;
 
 /** A reply came, but does not count as the peer's answer. The call may have been applied. */
-final class UnusableReplyException extends IOException {
+sealed class UnusableReplyException extends IOException permits ProxyReplyException {
     private static final long serialVersionUID = 1L;
 
     UnusableReplyException(String message) {

@@ -18,6 +18,9 @@ import java.util.Set;
  * "requestId":"…","retryable":false,"outcome":"unknown", facts…}</pre>
  */
 public final class ProblemJson {
+    /** Begins the {@code type} of each document, which tells it from the errors of proxies. */
+    public static final String TYPE_PREFIX = "urn:kvorum:problem:";
+
     private static final Set<String> OWN =
             Set.of("type", "title", "status", "code", "detail", "requestId", "retryable", "outcome");
 
@@ -32,7 +35,7 @@ public final class ProblemJson {
     public static byte[] encode(KvorumException failure, String requestId, boolean write) {
         return JsonBytes.line(json -> {
             FailureCode code = failure.code();
-            json.writeStringField("type", "urn:kvorum:problem:" + code.code());
+            json.writeStringField("type", TYPE_PREFIX + code.code());
             json.writeStringField("title", code.title());
             json.writeNumberField("status", code.status());
             json.writeStringField("code", code.code());

@@ -82,7 +82,8 @@ class ClusterStatusNodesTest extends NodesTest {
     @Test
     void members_of_other_versions_are_shown_as_far_as_they_tell(Vertx vertx) {
         nodes.start(1);
-        String older = member(vertx, 404, new JsonObject().put("code", "no_such_route"));
+        String older =
+                member(vertx, 404, JsonObject.of("type", "urn:kvorum:problem:no_such_route", "code", "no_such_route"));
         String newer = member(
                 vertx,
                 200,

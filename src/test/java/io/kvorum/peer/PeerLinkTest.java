@@ -16,12 +16,14 @@ import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.Replicas.Held;
+import io.kvorum.request.ProblemJson;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.ProxyReply;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
@@ -32,14 +34,18 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ConnectionPoolTooBusyException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class PeerLinkTest {
     private static final long FAR = Duration.ofHours(1).toNanos();
@@ -48,6 +54,7 @@ class PeerLinkTest {
     private final SeededEntropy entropy = new SeededEntropy(1);
     private final List<Wire.Call> calls = new ArrayList<>();
     private final Queue<Promise<Wire.Reply>> replies = new ArrayDeque<>();
+    private final List<Wire.Reply> observed = new ArrayList<>();
     private final PeerLink link = newLink();
 
     private PeerLink newLink() {
@@ -68,7 +75,7 @@ class PeerLinkTest {
                 () -> lives,
                 () -> ForgottenLevels.first("node1"),
                 entropy,
-                (address, seen) -> {});
+                (address, seen) -> observed.add(seen));
         Peer peer = new Peer("node2", "localhost:2", new PeerHealth(new Backoff(1, 1, entropy)), clock);
         return new PeerLink(peer, http, clock, Runnable::run, settings, (address, seen) -> Future.succeededFuture());
     }
@@ -83,6 +90,19 @@ class PeerLinkTest {
 
     private void answer(Buffer body) {
         replies.remove().complete(new Answer(200, body));
+    }
+
+    private void refuse(FailureCode code) {
+        byte[] problem = ProblemJson.encode(new KvorumException(code, "no"), null, true);
+        replies.remove().complete(new Answer(code.status(), Buffer.buffer(problem)));
+    }
+
+    private Future<Void> store() {
+        return link.store(Versions.first("a", "node1@1", 1, "x"), clock.nanoTime() + FAR);
+    }
+
+    private static FailureCode code(Future<?> failed) {
+        return ((KvorumException) failed.cause()).code();
     }
 
     private static Buffer line(Record record) {
@@ -184,11 +204,82 @@ class PeerLinkTest {
     void a_peer_whose_place_another_node_has_taken_is_down_and_was_told_nothing() {
         Future<Void> stored = link.store(Versions.first("a", "node1@1", 1, "x"), clock.nanoTime() + FAR);
         assertThat(calls.get(0).headers()).containsEntry(InternalHeaders.RECEIVER, "node2");
-        replies.remove()
-                .complete(new Answer(503, Buffer.buffer("{\"code\":\"wrong_node\",\"detail\":\"This is node3\"}")));
+        refuse(FailureCode.WRONG_NODE);
         assertThat(stored.cause()).isInstanceOfSatisfying(KvorumException.class, failure -> assertThat(failure.code())
                 .isEqualTo(FailureCode.WRONG_NODE));
         assertThat(link.reachable()).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.kvorum.testing.ProxyReply#all")
+    void a_reply_of_a_proxy_leaves_the_call_in_doubt_and_the_peer_down(ProxyReply reply) {
+        Future<Void> stored = store();
+        replies.remove().complete(reply);
+
+        assertThat(code(stored)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(link.reachable()).isFalse();
+        assertThat(link.lastContactNanos()).isEmpty();
+        assertThat(observed).isEmpty();
+    }
+
+    @Test
+    void a_refusal_of_the_peer_itself_is_definite_and_a_sign_of_life() {
+        Future<Void> stored = store();
+        refuse(FailureCode.OVERLOADED);
+
+        assertThat(code(stored)).isEqualTo(FailureCode.OVERLOADED);
+        assertThat(link.lastContactNanos()).isPresent();
+    }
+
+    /** As behind a closed port, where the write itself may probe. */
+    private void assertWritesFailDefinitelyUntilAPingIsAnswered(Runnable proxyReacts) {
+        for (int i = 0; i < 3; i++) {
+            clock.advanceMillis(10);
+            assertThat(code(store())).isEqualTo(FailureCode.UNAVAILABLE);
+            assertThat(calls.get(calls.size() - 1).path()).isEqualTo("/internal/ping");
+            proxyReacts.run();
+        }
+        clock.advanceMillis(10);
+        store();
+        answer(Buffer.buffer());
+        Future<Void> stored = store();
+        answer(Buffer.buffer("{\"ok\":true}\n"));
+        assertThat(stored.succeeded()).isTrue();
+    }
+
+    @Test
+    void only_pings_probe_a_peer_for_which_a_proxy_answers() {
+        Runnable answers = () -> replies.remove().complete(ProxyReply.NO_UPSTREAM);
+        store();
+        answers.run();
+        link.peer().leaveToPings();
+
+        assertWritesFailDefinitelyUntilAPingIsAnswered(answers);
+    }
+
+    @Test
+    void only_pings_probe_a_peer_whose_proxy_drops_each_connection() {
+        Runnable drops = () -> replies.remove().fail(new IOException("Connection was closed"));
+        store();
+        drops.run();
+        clock.advanceMillis(10);
+        link.probe();
+        drops.run();
+
+        assertWritesFailDefinitelyUntilAPingIsAnswered(drops);
+    }
+
+    @Test
+    void a_body_that_is_too_large_for_a_proxy_says_nothing_of_the_peer() {
+        ProxyReply tooLarge = new ProxyReply(413, Map.of(), "<html>");
+        store();
+        replies.remove().complete(tooLarge);
+        assertThat(link.reachable()).isTrue();
+        assertThat(link.lastContactNanos()).isEmpty();
+
+        link.probe();
+        replies.remove().complete(tooLarge);
+        assertThat(link.reachable()).as("a ping has no body").isFalse();
     }
 
     @Test

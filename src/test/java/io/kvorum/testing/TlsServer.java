@@ -54,7 +54,9 @@ public final class TlsServer {
         requests.incrementAndGet();
         TlsState state = TlsState.of(request.connection());
         if (state == null && mode == TlsMode.REQUIRED) {
-            request.response().setStatusCode(400).end("{\"code\":\"tls_required\"}");
+            request.response()
+                    .setStatusCode(400)
+                    .end("{\"type\":\"urn:kvorum:problem:tls_required\",\"code\":\"tls_required\"}");
             return;
         }
         String caller = state == null ? "plain" : name(state.certified());

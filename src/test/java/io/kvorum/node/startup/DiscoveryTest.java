@@ -12,15 +12,16 @@ import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.Scout;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.request.ProblemJson;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.ProxyReply;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.VirtualTime;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Node2 starts at b:1; what it hears from elsewhere is up to the test. */
 class DiscoveryTest {
@@ -163,11 +165,32 @@ class DiscoveryTest {
         Future<Arrival.Start> start = foundWhileNode1Gives(Future.succeededFuture(new Reply(
                 code.status(),
                 Map.of(InternalHeaders.NODE, "node1"),
-                JsonObject.of("code", code.code()).toBuffer())));
+                Buffer.buffer(ProblemJson.encode(new KvorumException(code, "no"), null, false)))));
         assertThat(time.runUntil(start::isComplete, 60_000)).isFalse();
 
         world.remove(NODE1.address());
         assertThat(time.runUntil(start::succeeded, 1_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.kvorum.testing.ProxyReply#all")
+    void a_majority_founds_its_cluster_while_a_proxy_answers_for_a_peer(ProxyReply reply) {
+        Future<Arrival.Start> start = foundWhileNode1Gives(Future.succeededFuture(reply));
+        assertThat(time.runUntil(start::succeeded, 6_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.kvorum.testing.ProxyReply#all")
+    void a_proxy_that_answers_a_join_does_not_end_the_start(ProxyReply reply) {
+        world.put(
+                NODE1.address(),
+                call -> call.method().equals("GET") ? member(NODE1.id(), LIFE, ONE) : Future.succeededFuture(reply));
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()))
+                .run();
+        assertThat(time.runUntil(start::isComplete, 10_000)).isFalse();
+
+        world.put(NODE1.address(), call -> member(NODE1.id(), LIFE, ONE.join(SELF)));
+        assertThat(time.runUntil(start::succeeded, 10_000)).isTrue();
     }
 
     @Test

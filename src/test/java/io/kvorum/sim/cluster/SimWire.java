@@ -7,6 +7,7 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.sim.runtime.SimLoop;
 import io.kvorum.sim.runtime.SimNetwork;
 import io.kvorum.sim.runtime.SimTime;
+import io.kvorum.testing.ProxyReply;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class SimWire implements Wire {
         String to = node.id();
         network.deliverCall(from, to, call, () -> {
             if (!node.isRunning()) {
-                back(to, () -> answer.tryFail(new ConnectException("Connection refused")));
+                back(to, () -> missNode(answer, new ConnectException("Connection refused")));
                 return;
             }
             if (node.build() == SimBuild.RELEASED
@@ -97,9 +98,18 @@ final class SimWire implements Wire {
                                         ? () -> answer.tryFail(new IOException("Connection was closed"))
                                         : () -> answer.tryComplete(told));
                     },
-                    () -> back(to, () -> answer.tryFail(new IOException("Connection reset by peer"))));
+                    () -> back(to, () -> missNode(answer, new IOException("Connection reset by peer"))));
         });
         return answer.future();
+    }
+
+    /** A sidecar answers the same whether or not it has delivered the call. */
+    private void missNode(Promise<Reply> answer, IOException withoutSidecar) {
+        if (network.hasSidecars()) {
+            answer.tryComplete(ProxyReply.NO_UPSTREAM);
+        } else {
+            answer.tryFail(withoutSidecar);
+        }
     }
 
     /** Transfers are too short to meet the faults of a run often. Only those of {@link Tuning#asIfLarge} have a second page. */

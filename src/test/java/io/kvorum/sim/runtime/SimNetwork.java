@@ -17,6 +17,7 @@ public final class SimNetwork {
     private final Coverage coverage;
     private final Map<String, Link> links = new TreeMap<>();
 
+    private boolean hasSidecars;
     private Holder holder = (from, call, send) -> false;
 
     /** May keep a call back, and send it later or never. */
@@ -42,6 +43,15 @@ public final class SimNetwork {
 
     public Link link(String from, String to) {
         return links.computeIfAbsent(from + ">" + to, unused -> new Link());
+    }
+
+    /** From now on a proxy answers in place of each node that is not running, or dies during a call. */
+    public void addSidecars() {
+        hasSidecars = true;
+    }
+
+    public boolean hasSidecars() {
+        return hasSidecars;
     }
 
     public void healAll() {

@@ -1,0 +1,66 @@
+package io.kvorum.sim.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A sidecar answers for each node that is not running. The cluster must go on as it does when the port is closed. */
+class SidecarSchedulesTest {
+    private static final long OUTAGE_MILLIS = 2_000;
+    private static final int KEYS = 20;
+
+    private final MoveScript script = MoveScript.of(3);
+
+    @BeforeEach
+    void addSidecars() {
+        script.cluster().network().addSidecars();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void conditional_writes_go_on_without_a_dead_node_also_after_a_restart_of_another(int dead) {
+        int restarted = dead % 3 + 1;
+        script.kill(dead, restarted);
+        script.start(restarted);
+        script.pass(OUTAGE_MILLIS);
+
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(script.client().put(restarted, "key" + i, "v", MoveClient.IF_ABSENT))
+                    .isEqualTo(MoveClient.WRITTEN);
+            script.pass(OUTAGE_MILLIS / KEYS);
+        }
+        script.start(dead);
+        script.awaitMembers(1, 2, 3);
+    }
+
+    @Test
+    void writes_that_need_a_dead_node_fail_definitely() {
+        script.kill(3);
+        script.pass(OUTAGE_MILLIS);
+
+        RequestOptions toAll = RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ALL);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(script.client().put(1, "key" + i, "v", toAll)).startsWith("write_quorum_unavailable");
+            script.pass(OUTAGE_MILLIS / KEYS);
+        }
+    }
+
+    @Test
+    void nothing_is_lost_or_applied_twice_when_nodes_die_during_calls() {
+        MoveTraffic traffic = new MoveTraffic(script);
+        script.wish(1, 2, 4);
+        script.reach(Stage.COPYING);
+        script.kill(1, 4);
+        script.pass(OUTAGE_MILLIS);
+        script.start(1, 4);
+
+        traffic.assertNothingLostAmong(1, 2, 4);
+    }
+}
