@@ -372,14 +372,14 @@ tests:
               summary: "The prefix cache: uses 95% of its quota on kv1"
               runbook: src/docs/operate/runbook.md#a-quota-is-used-up
 
-  - name: a quota is used up at its limit and just short of it, but not while it has room or forbids all growth
+  - name: a quota is used up for a while, another has room, and a third forbids all growth
     interval: 1m
     input_series:
-      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="cache:"}', values: 500 1020 995 995 500}
+      - {series: 'kvorum_quota_full{instance="kv1", prefix="cache:"}', values: 0 1 1 1 0}
       - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="cache:"}', values: 1000x4}
-      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="logs/"}', values: 950x4}
+      - {series: 'kvorum_quota_full{instance="kv1", prefix="logs/"}', values: 0x4}
       - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="logs/"}', values: 1000x4}
-      - {series: 'kvorum_quota_used_bytes{instance="kv1", prefix="old/"}', values: 850x4}
+      - {series: 'kvorum_quota_full{instance="kv1", prefix="old/"}', values: 1x4}
       - {series: 'kvorum_quota_limit_bytes{instance="kv1", prefix="old/"}', values: 0x4}
     alert_rule_test:
       - {alertname: KvorumQuotaUsedUp, eval_time: 1m, exp_alerts: []}

@@ -163,10 +163,9 @@ groups:
           summary: "The prefix {{ $labels.prefix }} uses {{ $value | humanizePercentage }} of its quota on {{ $labels.instance }}"
           runbook: src/docs/operate/runbook.md#a-quota-is-used-up
 
-      # A write is refused when it would exceed the limit, so usage may stop just short of it. A quota of 0 forbids growth on purpose.
-      # Only a warning, because a cache may run at its quota all day.
+      # Only a warning, because a cache may run at its quota all day. A quota of 0 forbids growth on purpose.
       - alert: KvorumQuotaUsedUp
-        expr: kvorum_quota_used_bytes / (kvorum_quota_limit_bytes > 0) >= 0.99
+        expr: kvorum_quota_full == 1 and kvorum_quota_limit_bytes > 0
         for: 1m
         labels: {severity: warning}
         annotations:

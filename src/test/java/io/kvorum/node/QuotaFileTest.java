@@ -70,6 +70,8 @@ class QuotaFileTest {
         assertThat(Http.put(url("/kv/shop/1"), "v", AUTH, shop).status()).isEqualTo(507);
         assertThat(prefixesShownTo(shop)).containsExactly("shop/");
         assertThat(prefixesShownTo(monitor)).containsExactly("shop/", "");
+        assertThat(Http.get(url("/metrics"), AUTH, monitor).body())
+                .contains("kvorum_quota_full{prefix=\"shop/\"} 1", "kvorum_quota_full{prefix=\"\"} 0");
 
         write("{\"shop/a\": \"1MiB\"}");
         await().untilAsserted(() -> assertThat(

@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Shows the usage and the limit of each quota. A quota that is removed loses its series. */
+/** Shows the usage and the limit of each quota, and whether it is used up. A quota that is removed loses its series. */
 public final class QuotaMeters {
     private final MultiGauge used;
     private final MultiGauge limit;
+    private final MultiGauge full;
 
     public QuotaMeters(MeterRegistry registry) {
         used = MultiGauge.builder("kvorum.quota.used.bytes")
@@ -21,12 +22,16 @@ public final class QuotaMeters {
         limit = MultiGauge.builder("kvorum.quota.limit.bytes")
                 .description("This node's quota for a key prefix, in bytes")
                 .register(registry);
+        full = MultiGauge.builder("kvorum.quota.full")
+                .description("1 while the quota is used up on this node")
+                .register(registry);
     }
 
     /** To be called whenever the quotas were replaced. */
     public void show(Quotas quotas) {
         show(used, quotas, QuotaUsage::usedBytes);
         show(limit, quotas, QuotaUsage::limitBytes);
+        show(full, quotas, usage -> usage.isFull() ? 1 : 0);
     }
 
     private static void show(MultiGauge gauge, Quotas quotas, ToLongFunction<QuotaUsage> figure) {
