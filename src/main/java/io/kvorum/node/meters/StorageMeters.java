@@ -82,7 +82,7 @@ public final class StorageMeters implements StorageListener {
     /** Shows the number of keys, the memory that all records take, what is left for more, and their limit; read by scrapes on any thread. */
     public void watch(LongSupplier keys, LongSupplier memory, LongSupplier free, LongSupplier limit) {
         watchKeys(keys);
-        gauge("kvorum.record.memory.bytes", "Memory used by records, including fragmentation", memory);
+        gauge("kvorum.record.memory.bytes", "Memory used by records, including an allowance for fragmentation", memory);
         gauge("kvorum.record.memory.free.bytes", "Memory left for records before writes are rejected", free);
         gauge("kvorum.record.memory.limit.bytes", "Effective memory limit for records", limit);
     }

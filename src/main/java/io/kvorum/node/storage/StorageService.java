@@ -115,7 +115,7 @@ public final class StorageService {
         return engine.keyCount();
     }
 
-    /** Bytes that records take, with the gaps between them. Callable from any thread. */
+    /** Bytes that count against {@link #recordMemoryLimit}. Callable from any thread. */
     public long recordMemory() {
         return engine.recordMemory();
     }

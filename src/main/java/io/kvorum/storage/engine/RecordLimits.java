@@ -129,7 +129,7 @@ final class RecordLimits {
      */
     long requireRoom(Record record, Record heldOrNull, RecordMemory store, long heldBack, long waiting) {
         requireLength(record);
-        requireMemory(record, heldOrNull, store.claimedMemory(), heldBack);
+        requireMemory(record, heldOrNull, store, heldBack);
         return requireQueue(record, waiting, Math.max(store.claimedMemory(), store.heapMemory()));
     }
 
@@ -138,7 +138,8 @@ final class RecordLimits {
      * than what it replaces: a node that runs out of memory could not even start again. A delete is welcome where something
      * is held of the key; of any other key it would add one.
      */
-    private void requireMemory(Record record, Record heldOrNull, long taken, long heldBack) {
+    private void requireMemory(Record record, Record heldOrNull, RecordMemory store, long heldBack) {
+        long taken = store.claimedMemory();
         long limit = settings.memory().recordBytes();
         if (taken + heldBack < limit || (heldOrNull != null && mayReplace(record, heldOrNull, taken - limit))) {
             return;
@@ -149,8 +150,8 @@ final class RecordLimits {
                         + " Run \"kvorum usage\" to see what is using the space";
         throw new KvorumException(
                 FailureCode.MEMORY_FULL,
-                "The in-memory store has reached its limit of " + limit + " bytes. " + remedy,
-                Map.of("takenBytes", taken, "limitBytes", limit));
+                "The in-memory store has reached its limit of " + store.memoryLimit() + " bytes. " + remedy,
+                Map.of("takenBytes", store.usedMemory(), "limitBytes", store.memoryLimit()));
     }
 
     /** A record with values of the same length can still grow, by a further actor or an expiry, and millions of them add up. */

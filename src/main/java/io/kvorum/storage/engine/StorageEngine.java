@@ -294,8 +294,7 @@ public final class StorageEngine {
         if (tombstones() == 0) {
             return List.of();
         }
-        if (freeRecordMemory() < memory.claimedMemory() / HEADROOM_PART
-                || space.lacksRoomFor(store.bytes() / HEADROOM_PART)) {
+        if (freeRecordMemory() < recordMemory() / HEADROOM_PART || space.lacksRoomFor(store.bytes() / HEADROOM_PART)) {
             return List.of("");
         }
         return quotas().usage().stream()
@@ -456,9 +455,9 @@ public final class StorageEngine {
         return store.liveKeys();
     }
 
-    /** Bytes that records take, with the gaps between them. Callable from any thread. */
+    /** See {@link RecordMemory#usedMemory}. Callable from any thread. */
     public long recordMemory() {
-        return memory.memory();
+        return memory.usedMemory();
     }
 
     /**
@@ -477,7 +476,7 @@ public final class StorageEngine {
 
     /** Bytes left for records before writes that need more are refused; negative beyond. Callable from any thread. */
     public long freeRecordMemory() {
-        return settings.memory().recordBytes() - memory.claimedMemory();
+        return recordMemoryLimit() - recordMemory();
     }
 
     /** See {@link RecordMemory#memoryLimit}. Callable from any thread. */
@@ -491,7 +490,7 @@ public final class StorageEngine {
                 wal.pendingMemory() > 0,
                 wal.settledSequence(),
                 space.isFull(),
-                table == null && freeRecordMemory() <= 0);
+                memory.claimedMemory() >= settings.memory().recordBytes());
     }
 
     /** Replaces all quotas. The engine only counts for them, and refuses nothing. */

@@ -296,6 +296,15 @@ final class KeyTable {
         return slabs.claimed() + entries * Long.BYTES;
     }
 
+    /** See {@link Slabs#claimedBySmall}. */
+    long claimedBySmall() {
+        return slabs.claimedBySmall();
+    }
+
+    long offHeapCapacity() {
+        return slabs.offHeapCapacity();
+    }
+
     /**
      * All records; tolerates changes while it is walked, and then may or may not show them. They come part by part, and those
      * of a part are put fastest one after another: so a table fills faster in the order of another of the same seed.

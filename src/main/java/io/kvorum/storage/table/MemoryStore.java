@@ -33,7 +33,7 @@ public final class MemoryStore implements Store, RecordMemory {
     /** All written by the one thread, read by scrapes of the metrics. */
     private volatile int liveKeys;
 
-    private volatile long memory;
+    private volatile long smallMemory;
     private volatile long heapMemory;
     private volatile long largeMemory;
     private volatile long claimed;
@@ -157,8 +157,8 @@ public final class MemoryStore implements Store, RecordMemory {
         if (largeMemory != table.largeRecordBytes()) {
             largeMemory = table.largeRecordBytes();
         }
-        if (memory != table.recordBytes() + index) {
-            memory = table.recordBytes() + index;
+        if (smallMemory != table.claimedBySmall()) {
+            smallMemory = table.claimedBySmall();
         }
         if (claimed != table.claimedBytes() + index) {
             claimed = table.claimedBytes() + index;
@@ -218,7 +218,12 @@ public final class MemoryStore implements Store, RecordMemory {
 
     @Override
     public long memory() {
-        return memory;
+        return table.recordBytes() + keys.memory();
+    }
+
+    @Override
+    public long usedMemory() {
+        return claimed + Math.min(smallMemory, table.offHeapCapacity());
     }
 
     @Override
@@ -233,10 +238,15 @@ public final class MemoryStore implements Store, RecordMemory {
 
     @Override
     public long memoryLimit() {
-        long large = largeMemory;
-        double small = Math.max(0, memory - large);
-        double offHeap = large == 0 ? settings.offHeapBytes() : small / large * settings.recordBytes();
-        return settings.recordBytes() + Math.min(settings.offHeapBytes(), (long) offHeap);
+        long heap = settings.recordBytes();
+        long offHeap = table.offHeapCapacity();
+        long small = smallMemory;
+        long boundToHeap = claimed - Math.max(0, small - offHeap);
+        if (largeMemory == 0 && boundToHeap < heap) {
+            return heap + offHeap;
+        }
+        double growth = Math.max(1, (double) heap / Math.max(1, boundToHeap));
+        return heap + Math.min(offHeap, (long) (small * growth));
     }
 
     @Override

@@ -257,8 +257,16 @@ final class Slabs {
 
     /** Bytes of heap that all records may need: small ones leave gaps, and need none as far as there is room off the heap. */
     long claimed() {
-        long small = liveInAll / (memory.gapPart() - 1) * memory.gapPart();
-        return Math.max(0, small - offHeap.capacity()) + largeInAll;
+        return Math.max(0, claimedBySmall() - offHeapCapacity()) + largeInAll;
+    }
+
+    /** Bytes that small records may need, on the heap or off it, with as many gaps as there may be. */
+    long claimedBySmall() {
+        return liveInAll / (memory.gapPart() - 1) * memory.gapPart();
+    }
+
+    long offHeapCapacity() {
+        return offHeap.capacity();
     }
 
     private static long location(int slab, int at) {

@@ -60,10 +60,12 @@ final class Bounds {
      * than the limit again, also after a recovery. One record with siblings may be larger than that.
      */
     private void lookAtMemory(SimNode node, StorageService storage) {
-        if (storage.recordMemory() > storage.takenMemory()) {
+        MemorySettings memory = node.memory();
+        if (memory.offHeapBytes() > 0
+                && storage.recordMemory() > memory.recordBytes()
+                && storage.takenMemory() >= memory.recordBytes()) {
             cluster.coverage().count("records off the heap");
         }
-        MemorySettings memory = node.memory();
         long excess = -storage.freeRecordMemory();
         if (excess > 0 && cluster.settings().policy() == ConflictPolicy.LWW) {
             cluster.coverage().count("full memory judged");

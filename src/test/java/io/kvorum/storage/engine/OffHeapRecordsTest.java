@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records that do not fit into their share of the heap lie beside it. */
 class OffHeapRecordsTest {
@@ -98,9 +100,21 @@ class OffHeapRecordsTest {
         assertHoldsModel();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1000, 0", "0, 100000", "1000, 100000", "30000, 40000"})
+    void the_used_memory_reaches_its_limit_exactly_when_writes_are_refused(int smallLength, int largeLength) {
+        for (int i = 0; store.claimedMemory() < HEAP; i++) {
+            assertThat(store.usedMemory()).isLessThan(store.memoryLimit());
+            put("k" + i, largeLength > 0 && i % 10 == 0 ? largeLength : smallLength);
+        }
+
+        assertThat(store.usedMemory()).isBetween(store.memoryLimit(), store.memoryLimit() * 102 / 100);
+    }
+
     @Test
     void the_limit_counts_memory_off_the_heap_as_far_as_records_like_the_present_ones_can_use_it() {
-        assertThat(store.memoryLimit()).isEqualTo(HEAP + OFF_HEAP);
+        // Only whole slabs count.
+        assertThat(store.memoryLimit()).isBetween(HEAP + OFF_HEAP - MEMORY.slabBytes(), HEAP + OFF_HEAP);
         put("large", 100_000);
         assertThat(store.memoryLimit()).isEqualTo(HEAP);
         for (int i = 0; i < 100; i++) {
