@@ -89,6 +89,21 @@ describe('the logic of the console', () => {
       { tone: 'warn', text: 'a has a hung disk. Every key still has a quorum.' });
   });
 
+  it('does not draw full nodes as dead', async () => {
+    const full = { id: 'a', state: 'memory-full' };
+    assert.deepEqual([await call('cluster/health.js', 'toneOf', full), await call('cluster/health.js', 'markOf', full)], ['warn', '!']);
+    assert.deepEqual(await call('cluster/health.js', 'verdict', { nodes: [full], joining: [], withoutQuorum: { read: 0, write: 1 } }),
+      { tone: 'bad', text: 'a has no memory left. 100% of the keys cannot take new values. Reads and deletes still work.' });
+  });
+
+  it('is green only without warnings, and while the members have the same accounts', async () => {
+    const tone = async (warnings, accounts) => (await call('cluster/health.js', 'verdict', {
+      nodes: ['0a', accounts].map((digest, id) => ({ id, state: 'up', epoch: 1, accounts: digest })),
+      joining: [], withoutQuorum: { read: 0, write: 0 }, warnings,
+    })).tone;
+    assert.deepEqual([await tone([], '0a'), await tone(['A quota is used up.'], '0a'), await tone([], '0b')], ['good', 'warn', 'warn']);
+  });
+
   it('warns when keys have no quorum', async () => {
     const status = { nodes: [{ id: 'a', state: 'up' }, { id: 'b', state: 'down' }], joining: [], withoutQuorum: { read: 0, write: 0.31 } };
     assert.deepEqual(await call('cluster/health.js', 'verdict', status),

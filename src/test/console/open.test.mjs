@@ -360,6 +360,20 @@ describe('the console of an open cluster', () => {
     });
   });
 
+  it('warns of a quota for as long as it rejects writes', async () => {
+    const half = 'x'.repeat(600_000);
+    await cluster.put('du:half', half);
+    await assert.rejects(cluster.send('PUT', '/kv/du:more?raw', { body: half, type: 'text/plain' }), /quota_exceeded/);
+    await at('usage', { prefix: 'du' }, (page) => shows(page.locator('li.bad'), /of 1 MiB, used up$/));
+    await visit(browser, cluster.url(), async (page) => {
+      await shows(page.locator('.notice.warn'), 'The quota for prefix "du:" is used up on node1');
+      await shows(page.locator('.members'), 'quota used up');
+      await assertAccessible(page);
+      await cluster.send('DELETE', '/kv/du:half');
+      await shows(page.locator('.notice.good'), 'All 3 nodes are up.');
+    });
+  });
+
   it('shows a stale replica, and sees it catch up', () => at('explain', { key: 'lagging' }, async (page) => {
     const replica = page.getByRole('region', { name: 'Replica node3' });
     await shows(replica, 'It holds nothing');

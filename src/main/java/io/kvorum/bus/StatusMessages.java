@@ -24,7 +24,7 @@ public final class StatusMessages {
      * @param view as the asked node sees it
      * @param joining the nodes that are no members yet
      * @param move null when the layout is as it should be
-     * @param warnings about the zones
+     * @param warnings about quotas, reloads and zones
      */
     public record ClusterStatus(
             ClusterView view,

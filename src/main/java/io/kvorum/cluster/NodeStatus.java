@@ -13,8 +13,8 @@ import java.util.List;
  * @param keys that hold a value
  * @param diskUsedBytes room that its files take
  * @param diskFreeBytes room left on the disk of its data directory
- * @param memoryUsedBytes memory that its records take
- * @param memoryLimitBytes memory that its records may take
+ * @param memoryUsedBytes what its records count against the limit
+ * @param memoryLimitBytes at which it refuses writes
  * @param voting how it stands with conditional writes
  * @param accounts the same on nodes that have the same accounts; null on one that has none
  * @param clock how its clock compares with those of the others
@@ -23,6 +23,8 @@ import java.util.List;
  * @param requests of clients, which it has answered
  * @param storage where it keeps its records
  * @param sickness null while it is healthy
+ * @param quotas those in force
+ * @param staleFiles how many of the files that it follows, or groups of them, failed to reload
  */
 public record NodeStatus(
         String state,
@@ -41,7 +43,9 @@ public record NodeStatus(
         List<String> unreachable,
         ServedRequests requests,
         StorageStatus storage,
-        Sickness sickness) {
+        Sickness sickness,
+        List<QuotaStatus> quotas,
+        Long staleFiles) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */
@@ -49,7 +53,7 @@ public record NodeStatus(
     /** It does not take part yet, or does not know yet whether it holds all that it should. */
     public static final String STARTING = "starting";
 
-    /** Of a node that tells no accounts, clock, move, peers, requests, storage or sickness. */
+    /** Of a node that tells no accounts, clock, move, peers, requests, storage, sickness, quotas or stale files. */
     public NodeStatus(
             String state,
             String version,
@@ -72,6 +76,8 @@ public record NodeStatus(
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -3,6 +3,7 @@ package io.kvorum.protocol;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.ServedRequests;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
@@ -43,6 +44,8 @@ public final class StatusCodec {
             write(json, status.voting());
             writeClock(json, status.clock());
             writeStorage(json, status.storage());
+            writeQuotas(json, status.quotas());
+            json.writeObjectField("staleFiles", status.staleFiles());
             if (status.sickness() != null) {
                 json.writeStringField("sickness", status.sickness().wireName());
             }
@@ -93,6 +96,24 @@ public final class StatusCodec {
             json.writeNumberField("recordBytes", storageOrNull.recordBytes());
             json.writeEndObject();
         }
+    }
+
+    /** Adds {@code "quotas":[{"prefix","percent","usedBytes","limitBytes","full"}]}, unless there is nothing to tell. */
+    public static void writeQuotas(JsonGenerator json, List<QuotaStatus> quotasOrNull) throws IOException {
+        if (quotasOrNull == null) {
+            return;
+        }
+        json.writeArrayFieldStart("quotas");
+        for (QuotaStatus quota : quotasOrNull) {
+            json.writeStartObject();
+            json.writeStringField("prefix", quota.prefix());
+            json.writeObjectField("percent", quota.percent());
+            json.writeNumberField("usedBytes", quota.usedBytes());
+            json.writeNumberField("limitBytes", quota.limitBytes());
+            json.writeBooleanField("full", quota.full());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     /** Adds {@code "unreachable":["node3"]}, or null. */
@@ -150,7 +171,23 @@ public final class StatusCodec {
                 json.getValue("unreachable") instanceof JsonArray ids ? texts(ids) : null,
                 json.getValue("requests") instanceof JsonObject requests ? ServedRequestsCodec.read(requests) : null,
                 json.getValue("storage") instanceof JsonObject storage ? storage(storage) : null,
-                Sickness.named(text(json, "sickness")));
+                Sickness.named(text(json, "sickness")),
+                json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null,
+                number(json, "staleFiles"));
+    }
+
+    private static List<QuotaStatus> quotas(JsonArray items) {
+        return items.stream()
+                .filter(JsonObject.class::isInstance)
+                .map(JsonObject.class::cast)
+                .filter(quota -> text(quota, "prefix") != null)
+                .map(quota -> new QuotaStatus(
+                        text(quota, "prefix"),
+                        number(quota, "percent"),
+                        Objects.requireNonNullElse(number(quota, "usedBytes"), 0L),
+                        Objects.requireNonNullElse(number(quota, "limitBytes"), 0L),
+                        Boolean.TRUE.equals(quota.getValue("full"))))
+                .toList();
     }
 
     private static StorageStatus storage(JsonObject json) {

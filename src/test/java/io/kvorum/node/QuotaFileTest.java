@@ -11,6 +11,7 @@ import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestAccounts;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +44,10 @@ class QuotaFileTest {
         return Http.get(url("/cluster/quotas"), AUTH, bearer).json().getJsonArray("quotas").stream()
                 .map(quota -> ((JsonObject) quota).getString("prefix"))
                 .toList();
+    }
+
+    private JsonArray warnings(String bearer) {
+        return Http.get(url("/cluster/status"), AUTH, bearer).json().getJsonArray("warnings");
     }
 
     private Path write(String quotas) {
@@ -81,5 +86,12 @@ class QuotaFileTest {
                         "kvorum_account_requests_total{account=\"shop\"} 1")
                 .doesNotContain("prefix=\"shop/\""));
         assertThat(Http.put(url("/kv/shop/1"), "v", AUTH, shop).status()).isEqualTo(200);
+        assertThat(warnings(monitor)).isEmpty();
+
+        write("{\"shop/a\": \"plenty\"}");
+        await().untilAsserted(() ->
+                assertThat(warnings(monitor)).singleElement().asString().contains("failed to reload"));
+        write("{}");
+        await().until(() -> warnings(monitor).isEmpty());
     }
 }

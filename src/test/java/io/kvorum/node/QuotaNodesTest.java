@@ -184,6 +184,25 @@ class QuotaNodesTest extends CliTest {
     }
 
     @Test
+    void status_and_usage_show_a_quota_as_used_up_while_it_refuses_although_some_room_is_left(@TempDir Path directory) {
+        try (TestNodes one = new TestNodes(directory).with("storage.quotas=k=40000")) {
+            one.start("node1");
+            Map<String, String> server = Map.of("KVORUM_SERVER", one.address("node1"));
+            assertThat(Http.put(one.url("node1", "/kv/k1"), ENTRY).status()).isEqualTo(200);
+            assertThat(run(server, "cluster", "status").succeeded().out()).doesNotContain("quota");
+
+            assertRefused(Http.put(one.url("node1", "/kv/k2"), ENTRY + ENTRY));
+
+            assertThat(run(server, "cluster", "status").succeeded().out())
+                    .contains("Warning: The quota for prefix \"k\" is used up on node1");
+            assertThat(run(server, "usage").succeeded().out())
+                    .contains("USED differs from SIZE", "prefix \"k\" is used up");
+            assertThat(Http.put(one.url("node1", "/kv/k1"), "").status()).isEqualTo(200);
+            assertThat(run(server, "cluster", "status").succeeded().out()).doesNotContain("quota");
+        }
+    }
+
+    @Test
     void a_full_quota_lets_through_what_does_not_grow_and_the_repeats_of_applied_writes() {
         kv.put("full/text", "four");
         kv.put("full/job", "v");

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -43,6 +44,9 @@ public final class StatusCommand extends ClientCommand {
 
     private static final List<String> COLUMNS = List.of(
             "ID", "STATE", "KEYS", "SHARE", "DISK-USED", "DISK-FREE", "MEMORY", "VERSION", "LEVEL", "LAST-CONTACT");
+
+    private static final Set<String> FULL = Set.of("memory-full", "disk-full");
+    private static final Set<String> SILENT = Set.of("down", "disk-hung");
 
     @Mixin
     private Format.Choice output;
@@ -75,8 +79,18 @@ public final class StatusCommand extends ClientCommand {
         if (read == 0 && write == 0) {
             return "";
         }
-        return "%n%nToo few replicas are responding: %s of the keys have no read quorum, and %s have no write quorum."
-                .formatted(Figures.percent(read), Figures.percent(write));
+        List<String> states =
+                nodes(status).stream().map(node -> node.getString("state", "")).toList();
+        boolean someAreFull = states.stream().anyMatch(FULL::contains);
+        if (someAreFull && read == 0 && states.stream().noneMatch(SILENT::contains)) {
+            return "%n%nToo few replicas have room: %s of the keys cannot take new values. Reads and deletes still work."
+                    .formatted(Figures.percent(write));
+        }
+        return "%n%nToo few replicas are %s: %s of the keys have no read quorum, and %s have no write quorum."
+                .formatted(
+                        someAreFull ? "responding or have room" : "responding",
+                        Figures.percent(read),
+                        Figures.percent(write));
     }
 
     /** A line below the table for each sick node. The detail of a node without an epoch is the error of the call to it. */

@@ -20,6 +20,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -168,7 +169,21 @@ public final class UsageCommand extends ClientCommand {
         usage.largestKeys().forEach(key -> keys.row(Figures.size(key.bytes()), KeySpelling.of(key.name())));
         return directories
                 + (usage.total().keys() == 0 ? "" : "\n\n" + keys)
-                + (quotas.isEmpty() ? "" : "\n\n" + table(quotas));
+                + (quotas.isEmpty() ? "" : "\n\n" + table(quotas) + notes(quotas));
+    }
+
+    private static String notes(List<JsonObject> quotas) {
+        return "\n\nUSED differs from SIZE because a quota counts one node's records, with their metadata and tombstones."
+                + quotas.stream()
+                        .filter(quota -> quota.getBoolean("full", false))
+                        .map(quota -> "\nThe quota for " + name(quota)
+                                + " is used up, so writes that need more space are rejected.")
+                        .collect(Collectors.joining());
+    }
+
+    private static String name(JsonObject quota) {
+        String prefix = quota.getString("prefix");
+        return prefix.isEmpty() ? "all keys" : "prefix \"" + prefix + "\"";
     }
 
     private static Table table(List<JsonObject> quotas) {

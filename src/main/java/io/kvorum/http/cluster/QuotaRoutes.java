@@ -33,6 +33,7 @@ public final class QuotaRoutes {
                 json.writeNumberField("usedBytes", usage.usedBytes());
                 json.writeNumberField("limitBytes", usage.limitBytes());
                 json.writeBooleanField("counting", usage.isCounting());
+                json.writeBooleanField("full", usage.isFull());
                 json.writeEndObject();
             }
             json.writeEndArray();

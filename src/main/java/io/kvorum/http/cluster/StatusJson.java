@@ -104,6 +104,8 @@ public final class StatusJson {
         StatusCodec.write(json, told == null ? null : told.voting());
         StatusCodec.writeClock(json, told == null ? null : told.clock());
         StatusCodec.writeStorage(json, told == null ? null : told.storage());
+        StatusCodec.writeQuotas(json, told == null ? null : told.quotas());
+        json.writeObjectField("staleFiles", told == null ? null : told.staleFiles());
         if (told != null && told.accounts() != null) {
             json.writeStringField("accounts", told.accounts());
         }

@@ -10,6 +10,7 @@ import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
@@ -22,6 +23,9 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.voters.VoterWatch;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.storage.quota.Quota;
+import io.kvorum.storage.quota.QuotaUsage;
+import io.kvorum.storage.quota.Quotas;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -40,6 +44,7 @@ public final class StatusService {
     private final Peers peers;
     private final ReadGate readGate;
     private final NodeHealth health;
+    private final Supplier<Quotas> quotas;
     private final VoterWatch voters;
     private final Moves moves;
     private final Supplier<String> accounts;
@@ -61,6 +66,7 @@ public final class StatusService {
         this.peers = peers;
         this.readGate = view.readGate();
         this.health = view.health();
+        this.quotas = view::quotas;
         this.voters = voters;
         this.moves = moves;
         this.accounts = accounts;
@@ -96,7 +102,19 @@ public final class StatusService {
                         .toList(),
                 RequestTotals.of(registry),
                 storage(),
-                health.diagnosis().confirmed());
+                health.diagnosis().confirmed(),
+                quotas.get().usage().stream().map(StatusService::quota).toList(),
+                figure("kvorum.files.stale"));
+    }
+
+    private static QuotaStatus quota(QuotaUsage usage) {
+        Quota quota = usage.quota();
+        return new QuotaStatus(
+                quota.prefix(),
+                quota.isPercent() ? (Long) quota.limit() : null,
+                usage.usedBytes(),
+                usage.limitBytes(),
+                usage.isFull());
     }
 
     /** Null while it is not known. */

@@ -12,7 +12,9 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
+import io.kvorum.replication.status.NodeWarnings;
 import io.kvorum.replication.status.ZoneWarnings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +49,16 @@ final class StatusSummary {
                         FaultTolerance.shareWithoutQuorum(layout, QuorumSpec::w, ids(StatusSummary::writes))),
                 tolerates(layout),
                 view.move() == null ? null : MoveProgress.of(layout, view.move(), told()),
-                // The change that is under way may be the remedy.
-                view.move() == null ? ZoneWarnings.of(layout.ring(), zones) : List.of());
+                warnings(layout));
+    }
+
+    private List<String> warnings(Layout layout) {
+        List<String> warnings = new ArrayList<>(NodeWarnings.of(told()));
+        // The change that is under way may be the remedy.
+        if (view.move() == null) {
+            warnings.addAll(ZoneWarnings.of(layout.ring(), zones));
+        }
+        return List.copyOf(warnings);
     }
 
     private Tolerates tolerates(Layout layout) {

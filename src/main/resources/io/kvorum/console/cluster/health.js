@@ -13,6 +13,10 @@ const SICK = new Map([
   ['memory-full', 'has no memory left'],
 ]);
 
+const FULL = ['disk-full', 'memory-full'];
+/** A full or slow node still serves reads and deletes, so it must not look like these. */
+const SILENT = ['down', 'isolated', 'disk-hung'];
+
 /** @param {string} state */
 function hasFailed(state) {
   return state === 'down' || SICK.has(state);
@@ -28,7 +32,20 @@ function inWords(state) {
  * @returns {'good' | 'warn' | 'bad'}
  */
 export function toneOf({ state }) {
-  return state === 'up' ? 'good' : hasFailed(state) ? 'bad' : 'warn';
+  return state === 'up' ? 'good' : SILENT.includes(state) ? 'bad' : 'warn';
+}
+
+/** @param {Pick<Member, 'state'>} member */
+export function markOf({ state }) {
+  return state === 'up' ? '✓' : SILENT.includes(state) ? '✕' : SICK.has(state) ? '!' : '…';
+}
+
+/** @param {Status} status */
+function lackOfQuorum({ nodes, withoutQuorum: { read, write } }) {
+  const onlyFull = read === 0 && nodes.some(({ state }) => FULL.includes(state)) && !nodes.some(({ state }) => SILENT.includes(state));
+  return onlyFull
+    ? `${percent(write)} of the keys cannot take new values. Reads and deletes still work.`
+    : `${percent(write)} of the keys have no quorum for writes, and ${percent(read)} none for reads.`;
 }
 
 /**
@@ -39,12 +56,13 @@ export function verdict(status) {
   const { nodes, withoutQuorum } = status;
   const unwell = nodes.filter(({ state }) => state !== 'up').map(({ id, state }) => `${id} ${inWords(state)}`);
   if (withoutQuorum.read > 0 || withoutQuorum.write > 0) {
-    const lacking = `${percent(withoutQuorum.write)} of the keys have no quorum for writes, and ${percent(withoutQuorum.read)} none for reads.`;
+    const lacking = lackOfQuorum(status);
     return { tone: 'bad', text: unwell.length > 0 ? `${list(unwell)}. ${lacking}` : lacking };
   }
   if (unwell.length > 0) return { tone: 'warn', text: `${list(unwell)}. Every key still has a quorum.` };
   if (cuts(status).length > 0) return { tone: 'warn', text: 'All nodes are up, but not all reach each other.' };
-  return { tone: 'good', text: nodes.length === 1 ? 'The only node is up.' : `All ${nodes.length} nodes are up.` };
+  const allUp = nodes.length === 1 ? 'The only node is up' : `All ${nodes.length} nodes are up`;
+  return remarks(status).length > 0 ? { tone: 'warn', text: `${allUp}, but the cluster needs attention.` } : { tone: 'good', text: `${allUp}.` };
 }
 
 /**
@@ -76,10 +94,12 @@ function cuts({ nodes, joining }) {
  */
 export function remarks(status) {
   const members = [...status.nodes, ...status.joining];
+  const accounts = new Set(members.filter(({ epoch }) => epoch !== null).map((member) => member.accounts));
   return [
     ...cuts(status),
     ...members.flatMap(({ detail }) => detail ?? []),
     ...members.flatMap(({ id, voting, clock }) => [voting?.detail, clock?.detail].flatMap((text) => (text ? [`${id}: ${text}`] : []))),
+    ...(accounts.size > 1 ? ['Account settings differ between nodes. Give all nodes the same access.accountsFile and jwt settings.'] : []),
     ...status.warnings,
   ];
 }

@@ -18,7 +18,9 @@ function Row({ member, colour }) {
   const { diskUsedBytes: disk, diskFreeBytes: free, storage } = member;
   const room = free === null ? null : Math.max(0, free - (storage?.reserveBytes ?? 0));
   const cells = [
-    [h(Badge, { tone: toneOf(member) }, member.state), h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
+    [h(Badge, { tone: toneOf(member) }, member.state),
+      member.quotas?.some(({ full, limitBytes }) => full && limitBytes > 0) && [' ', h(Badge, { tone: 'warn' }, 'quota used up')],
+      h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
     percent(member.share),
     member.keys === null ? '–' : number(member.keys),
     storage?.engine === 'disk'

@@ -1,17 +1,16 @@
 import { getJson } from '../node/request.js';
 import { RingPicture, colours } from '../ring/picture.js';
-import { counted } from '../ui/format.js';
+import { counted, visible } from '../ui/format.js';
 import { usePolled } from '../ui/live.js';
 import { Card, Failure, Loading, Notice } from '../ui/parts.js';
 import { h } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { Commands } from './commands.js';
-import { remarks, tolerance, toneOf, verdict } from './health.js';
+import { markOf, remarks, tolerance, toneOf, verdict } from './health.js';
 import { Members } from './members.js';
 import { Plots } from './plots.js';
 
 const EVERY_MS = 2000;
-const MARKS = { good: '✓', warn: '…', bad: '✕' };
 
 /** @typedef {import('../node/types.js').Status} Status */
 
@@ -62,7 +61,7 @@ function OtherConsoles({ status }) {
 function Verdict({ status }) {
   const { tone, text } = verdict(status);
   const all = remarks(status);
-  return h(Notice, { tone }, h('p', null, h('strong', null, text)), all.length > 0 && h('ul', null, all.map((remark) => h('li', null, remark))));
+  return h(Notice, { tone }, h('p', null, h('strong', null, text)), all.length > 0 && h('ul', null, all.map((remark) => h('li', null, visible(remark)))));
 }
 
 /** @param {{move: NonNullable<Status['move']>}} props */
@@ -90,7 +89,7 @@ function Ring({ status, colour }) {
   /** @type {{data: import('../node/types.js').Ring | null}} */
   const { data: ring } = usePolled((signal) => getJson({ path: 'cluster/ring' }, signal), null, [status.epoch]);
   const members = [...status.nodes, ...status.joining];
-  const nodes = members.map((member) => ({ ...member, tone: toneOf(member), mark: MARKS[toneOf(member)], caption: member.state }));
+  const nodes = members.map((member) => ({ ...member, tone: toneOf(member), mark: markOf(member), caption: member.state }));
   const links = members.flatMap((one, index) => members.slice(0, index).map((other) => ({
     from: one.id,
     to: other.id,

@@ -2,6 +2,8 @@
 
 /** @typedef {{count: number, failed: number, buckets: {le: number, count: number}[]}} RequestCounts */
 
+/** @typedef {{prefix: string, usedBytes: number, limitBytes: number, full: boolean}} Quota */
+
 /**
  * @typedef {object} Member
  * @property {string} id
@@ -18,6 +20,9 @@
  * @property {number | null} memoryUsedBytes
  * @property {number | null} memoryLimitBytes
  * @property {{engine: string, reserveBytes: number}} [storage]
+ * @property {Quota[]} [quotas]
+ * @property {number | null} epoch
+ * @property {string} [accounts]
  * @property {number} [copied]
  * @property {{state: string, detail: string | null} | null} [voting]
  * @property {{state: string, detail: string | null} | null} [clock]

@@ -12,7 +12,7 @@ const QUOTAS_EVERY_MS = 5000;
 const NEARLY_FULL = 0.9;
 
 /** @typedef {import('../ui/preact.js').Children} Children */
-/** @typedef {{prefix: string, usedBytes: number, limitBytes: number, counting: boolean}} Quota */
+/** @typedef {import('../node/types.js').Quota & {counting: boolean}} Quota */
 
 /** @param {{query: URLSearchParams}} props */
 export function UsagePage({ query }) {
@@ -53,11 +53,12 @@ function Quotas({ prefix }) {
   const quotas = data?.quotas.filter((quota) => quota.prefix.startsWith(prefix) || prefix.startsWith(quota.prefix));
   if (!data || !quotas?.length) return null;
   return h(Card, { title: `Quotas on ${data.node}` },
-    h('ul', { class: 'bars' }, quotas.map(({ prefix: name, usedBytes, limitBytes, counting }) => {
+    h('ul', { class: 'bars' }, quotas.map(({ prefix: name, usedBytes, limitBytes, counting, full }) => {
       const share = limitBytes ? usedBytes / limitBytes : 1;
-      return h(Bar, { link: href('usage', { prefix: name }), name, share, tone: share >= NEARLY_FULL ? 'warn' : undefined },
-        `${bytes(usedBytes)} of ${bytes(limitBytes)}`, counting && ', still counting');
-    })));
+      return h(Bar, { link: href('usage', { prefix: name }), name, share, tone: full ? 'bad' : share >= NEARLY_FULL ? 'warn' : undefined },
+        `${bytes(usedBytes)} of ${bytes(limitBytes)}`, counting && ', still counting', full && ', used up');
+    })),
+    h('p', { class: 'muted' }, 'A quota counts this node’s records, with their metadata and tombstones. The sizes below count each live key and value once.'));
 }
 
 /** @param {{prefix: string}} props */

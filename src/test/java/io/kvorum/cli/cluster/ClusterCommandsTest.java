@@ -160,6 +160,23 @@ class ClusterCommandsTest extends CliTest {
                 .contains(": " + reads + " of the keys have no read quorum, and " + writes + " have no write quorum");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "memory-full, disk-full, Too few replicas have room: 100.0% of the keys cannot take new values. Reads and deletes still work.",
+        "memory-full, down, Too few replicas are responding or have room:",
+        "up, down, Too few replicas are responding:"
+    })
+    void status_tells_full_nodes_from_silent_ones(String one, String other, String note) {
+        JsonArray nodes =
+                JsonArray.of(JsonObject.of("id", "a", "state", one), JsonObject.of("id", "b", "state", other));
+        node.route(
+                "GET /cluster/status",
+                200,
+                JsonObject.of("nodes", nodes, "withoutQuorum", JsonObject.of("read", 0, "write", 1)));
+
+        assertThat(run("cluster", "status").succeeded().out()).contains(note);
+    }
+
     @Test
     void status_shows_joining_nodes_the_move_and_which_failures_each_kind_of_request_can_stand() {
         JsonObject one = JsonObject.of("nodes", 1, "zone", true);

@@ -72,6 +72,8 @@ class MovePlanTest {
                 null,
                 null,
                 storage,
+                null,
+                null,
                 null);
     }
 

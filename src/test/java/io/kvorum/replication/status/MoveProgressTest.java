@@ -17,7 +17,8 @@ class MoveProgressTest {
 
     private static NodeStatus copied(Double share) {
         return new NodeStatus(
-                "up", null, null, 1, null, null, null, null, null, null, null, null, share, null, null, null, null);
+                "up", null, null, 1, null, null, null, null, null, null, null, null, share, null, null, null, null,
+                null, null);
     }
 
     @Test

@@ -1,0 +1,100 @@
+package io.kvorum.replication.status;
+
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.QuotaStatus;
+import io.kvorum.text.ListFormat;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What is amiss on nodes that are otherwise healthy: their quotas, and the files that they reload. */
+public final class NodeWarnings {
+    private NodeWarnings() {}
+
+    /** @param statuses by id, of the nodes that answered */
+    public static List<String> of(Map<String, NodeStatus> statuses) {
+        SortedMap<String, List<QuotaStatus>> quotas = new TreeMap<>();
+        statuses.forEach((id, status) -> {
+            // Versions before 0.6.0 do not tell theirs.
+            if (status.quotas() != null) {
+                quotas.put(id, status.quotas());
+            }
+        });
+        List<String> warnings = new ArrayList<>(usedUp(quotas));
+        differing(quotas).ifPresent(warnings::add);
+        failedReloads(statuses).ifPresent(warnings::add);
+        return warnings;
+    }
+
+    private static List<String> usedUp(SortedMap<String, List<QuotaStatus>> quotas) {
+        Map<String, List<String>> nodesByPrefix = new TreeMap<>();
+        quotas.forEach((id, ofNode) -> ofNode.stream()
+                // A quota of 0 forbids growth on purpose.
+                .filter(quota -> quota.full() && quota.limitBytes() > 0)
+                .forEach(quota -> nodesByPrefix
+                        .computeIfAbsent(quota.prefix(), first -> new ArrayList<>())
+                        .add(id)));
+        return nodesByPrefix.entrySet().stream()
+                .map(full -> name(full.getKey()) + " is used up on " + ListFormat.format(full.getValue())
+                        + ", so writes that need more space are rejected. Delete keys or increase storage.quotas.")
+                .toList();
+    }
+
+    /** Names only the first difference, because one remedy removes them all. */
+    private static Optional<String> differing(SortedMap<String, List<QuotaStatus>> quotas) {
+        return quotas.values().stream()
+                .flatMap(List::stream)
+                .map(QuotaStatus::prefix)
+                .distinct()
+                .flatMap(prefix -> difference(prefix, quotas).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> difference(String prefix, SortedMap<String, List<QuotaStatus>> quotas) {
+        Map<String, List<String>> nodesByLimit = new LinkedHashMap<>();
+        quotas.forEach((id, ofNode) -> nodesByLimit
+                .computeIfAbsent(limit(prefix, ofNode), first -> new ArrayList<>())
+                .add(id));
+        if (nodesByLimit.size() == 1) {
+            return Optional.empty();
+        }
+        String limits = nodesByLimit.entrySet().stream()
+                .map(group -> String.join(", ", group.getValue()) + ": " + group.getKey())
+                .collect(Collectors.joining("; "));
+        return Optional.of(
+                name(prefix) + " differs between nodes (" + limits + "). Give all nodes the same storage.quotas.");
+    }
+
+    /** As configured, because the same share is another number of bytes on each node. */
+    private static String limit(String prefix, List<QuotaStatus> ofNode) {
+        return ofNode.stream()
+                .filter(quota -> quota.prefix().equals(prefix))
+                .map(quota -> quota.percent() == null ? quota.limitBytes() + " bytes" : quota.percent() + "%")
+                .findFirst()
+                .orElse("no quota");
+    }
+
+    private static String name(String prefix) {
+        return prefix.isEmpty() ? "The quota for all keys" : "The quota for prefix \"" + prefix + "\"";
+    }
+
+    private static Optional<String> failedReloads(Map<String, NodeStatus> statuses) {
+        List<String> ids = statuses.entrySet().stream()
+                .filter(node ->
+                        node.getValue().staleFiles() != null && node.getValue().staleFiles() > 0)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "A configuration, account, secret or certificate file failed to reload on "
+                                + ListFormat.format(ids)
+                                + ", so its previous contents still apply. Search the log for \"Reload failed\", and correct the file.");
+    }
+}

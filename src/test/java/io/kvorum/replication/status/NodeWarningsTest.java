@@ -1,0 +1,85 @@
+package io.kvorum.replication.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.QuotaStatus;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NodeWarningsTest {
+    private static final NodeStatus OLDER = status(null, null);
+
+    private static NodeStatus status(List<QuotaStatus> quotas, Long staleFiles) {
+        return new NodeStatus(
+                "up",
+                null,
+                null,
+                1,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                quotas,
+                staleFiles);
+    }
+
+    private static NodeStatus with(QuotaStatus... quotas) {
+        return status(List.of(quotas), 0L);
+    }
+
+    private static QuotaStatus bytes(String prefix, long limit, boolean full) {
+        return new QuotaStatus(prefix, null, 0, limit, full);
+    }
+
+    private static QuotaStatus share(String prefix, long percent, long limit) {
+        return new QuotaStatus(prefix, percent, 0, limit, false);
+    }
+
+    @Test
+    void equal_settings_are_no_warning_whatever_their_order_and_the_size_of_the_nodes() {
+        QuotaStatus closed = bytes("closed/", 0, true);
+
+        assertThat(NodeWarnings.of(Map.of(
+                        "a", with(closed, share("c/", 40, 100)), "b", with(share("c/", 40, 900), closed), "c", OLDER)))
+                .isEmpty();
+    }
+
+    @Test
+    void used_up_quota_names_its_nodes() {
+        NodeStatus full = with(bytes("jobs/", 9, true));
+
+        assertThat(NodeWarnings.of(Map.of("c", full, "b", with(bytes("jobs/", 9, false)), "a", full)))
+                .singleElement()
+                .asString()
+                .startsWith("The quota for prefix \"jobs/\" is used up on a and c,");
+    }
+
+    @Test
+    void differing_quota_shows_each_limit() {
+        NodeStatus usual = with(share("", 40, 100));
+
+        assertThat(NodeWarnings.of(Map.of("a", usual, "b", with(bytes("", 100, false)), "c", with(), "d", usual)))
+                .singleElement()
+                .asString()
+                .startsWith("The quota for all keys differs between nodes (a, d: 40%; b: 100 bytes; c: no quota)");
+    }
+
+    @Test
+    void failed_reload_names_its_nodes() {
+        assertThat(NodeWarnings.of(Map.of("a", with(), "b", status(List.of(), 2L), "c", OLDER)))
+                .singleElement()
+                .asString()
+                .contains("failed to reload on b,");
+    }
+}
