@@ -13,7 +13,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <quarkus.version>3.27.1</quarkus.version>
+    <quarkus.version>3.27.2</quarkus.version>
   </properties>
 
   <dependencyManagement>
