@@ -31,3 +31,4 @@ extraVolumes: [{name: jwks, configMap: {name: jwks}}]
 extraVolumeMounts: [{name: jwks, mountPath: /etc/kvorum/jwks}]
 serviceAccount: {name: store}
 backup: {enabled: true, schedule: "*/30 1-5,23 * * 0", keep: 4, tokenKey: backup-token}
+admissionPolicy: {enabled: true}

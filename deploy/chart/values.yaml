@@ -104,6 +104,14 @@ jobs:
   # Also for the pods of backups.
   podAnnotations: {}
 
+# `helm upgrade` refuses to restart ready pods while another is down. For a repair, OnDelete applies a change only to pods that you delete.
+updateStrategy: RollingUpdate
+
+admissionPolicy:
+  # Pauses every update while a pod is down: also a rollback, one by Argo CD or kubectl, and one that is already under way.
+  # Recommended, but whoever installs the chart must then be allowed to create cluster-wide ValidatingAdmissionPolicies.
+  enabled: false
+
 # How long a pod goes on serving after its deletion, until no service sends new clients to it.
 preStopSeconds: 5
 # By default preStopSeconds, quorum.maxTimeoutMs and 25 seconds for a snapshot together, and at least 60.

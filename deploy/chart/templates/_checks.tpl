@@ -75,3 +75,38 @@
   {{- end -}}
 {{- end -}}
 {{- end }}
+
+{{/*
+Refuses an update that would stop a ready pod while another is down. Takes a list of the chart's context and the checksum of the update.
+
+Kubernetes replaces pods from the last to the first, and waits only for those that it has passed. So pods that are down do no harm if
+they come after all ready ones, as after an update that failed at its first pod.
+*/}}
+{{- define "kvorum.checkUpdate" -}}
+{{- $chart := first . -}}
+{{- $name := include "kvorum.name" $chart -}}
+{{- $namespace := $chart.Release.Namespace -}}
+{{- if lookup "apps/v1" "StatefulSet" $namespace $name | dig "metadata" "annotations" "checksum/update" "" | ne (last .) -}}
+  {{- $down := list -}}
+  {{- range $id := include "kvorum.ids" $chart | splitList "," -}}
+    {{- if not (lookup "v1" "Pod" $namespace $id | include "kvorum.isReady") -}}
+      {{- $down = append $down $id -}}
+    {{- else if $down -}}
+      {{- fail (print
+            (printf "This upgrade would restart the ready pods while others are down (%s), leaving keys without a majority. " (join ", " $down))
+            "Wait until all pods are ready. If the upgrade is the repair, add --set updateStrategy=OnDelete, and then run "
+            (printf "\"kubectl -n %s delete pod %s\". " $namespace (join " " $down))
+            "See \"Repair a pod\" in the manual's operate/kubernetes.md") -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end }}
+
+{{/* Not empty if this pod is ready and is not being deleted. */}}
+{{- define "kvorum.isReady" -}}
+{{- if not (dig "metadata" "deletionTimestamp" "" .) -}}
+  {{- range dig "status" "conditions" list . -}}
+    {{- if and (eq .type "Ready") (eq .status "True") }}ready{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- end }}

@@ -29,6 +29,9 @@ metadata:
   annotations:
     helm.sh/hook: {{ if not $deletesNoPod }}pre-upgrade,{{ end }}pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # Argo CD ignores Helm's hooks in a chart that has one of its own.
+    argocd.argoproj.io/hook: PreSync
+    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
 spec:
   backoffLimit: 2
   template: {{- include "kvorum.jobPod" $job | nindent 4 }}

@@ -1,102 +1,31 @@
 {{- include "kvorum.checkValues" . -}}
 {{- include "kvorum.checkChange" . -}}
-{{- $env := concat (include "kvorum.nodeEnv" . | fromYamlArray) (.Values.extraEnv | default list) -}}
-{{- $checksum := dict "checksum/config" (include "kvorum.configNeedingRestart" . | sha256sum) -}}
 {{- $name := include "kvorum.name" . -}}
+{{- $pod := include "kvorum.nodePod" . -}}
+{{- $strategy := .Values.updateStrategy | default "RollingUpdate" -}}
+{{- $checksum := print $strategy $pod | sha256sum -}}
+{{- if and .Release.IsUpgrade (eq $strategy "RollingUpdate") -}}
+  {{- include "kvorum.checkUpdate" (list . $checksum) -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name | quote }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "kvorum.labels" . | nindent 4 }}
+  annotations:
+    # Tells the next upgrade whether it restarts pods.
+    checksum/update: {{ $checksum | quote }}
 spec:
   replicas: {{ int .Values.replicas }}
   serviceName: {{ $name }}-nodes
   # No founder is ready before all are there. Updates still go one pod after the other.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  updateStrategy: {type: {{ $strategy }}}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
-  template:
-    metadata:
-      labels: {{- merge (include "kvorum.nodeLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      annotations: {{- mergeOverwrite $checksum (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
-    spec:
-      {{- include "kvorum.pod" . | nindent 6 }}
-      terminationGracePeriodSeconds: {{ include "kvorum.gracePeriod" . }}
-      topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: {{ .Values.zoneSpread }}
-          labelSelector:
-            matchLabels: {{- include "kvorum.nodeLabels" . | nindent 14 }}
-      affinity:
-        {{- with .Values.affinity }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "kvorum.nodeLabels" . | nindent 20 }}
-        {{- end }}
-      containers:
-        - {{ include "kvorum.container" . | indent 10 | trim }}
-          args: [server, --conf, /etc/kvorum/config/node.json]
-          env: {{- include "kvorum.env" $env | nindent 12 }}
-          ports:
-            - {name: api, containerPort: {{ int .Values.port }}}
-          # Plain HTTP, which a node allows for its probes in every tls.mode. A node is live while it recovers or converts its data.
-          startupProbe:
-            httpGet: {path: /health/live, port: api}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 300
-          livenessProbe:
-            httpGet: {path: /health/live, port: api}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # Not /health/ready, which is 200 on an empty disk: an update would stop the next replica too early.
-          # Nor /health/usable: a network fault would drop all pods at once, and a full one would block the update that gives it room.
-          readinessProbe:
-            httpGet: {path: /health/serving, port: api}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 2
-          {{- with .Values.preStopSeconds }}
-          lifecycle:
-            preStop: {sleep: {seconds: {{ int . }}}}
-          {{- end }}
-          resources: {{- include "kvorum.resources" (list "resources" .Values.resources (dict "cpu" "500m" "memory" "1Gi")) | nindent 12 }}
-          volumeMounts:
-            {{- include "kvorum.nodeMounts" . | nindent 12 }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      volumes:
-        - name: config
-          configMap:
-            name: {{ $name | quote }}
-            items: [{key: node.json, path: node.json}]
-        {{- if .Values.tls.enabled }}
-        - name: tls
-          secret: {{- include "kvorum.secretFiles" (list (include "kvorum.tlsSecret" .) "tls.crt" "tls.key" "ca.crt") | nindent 12 }}
-        {{- end }}
-        {{- with .Values.accounts.secretName }}
-        - name: accounts
-          secret: {{- include "kvorum.secretFiles" (list . "accounts.json") | nindent 12 }}
-        {{- end }}
-        {{- with .Values.clusterSecret.secretName }}
-        - name: cluster-secret
-          secret: {{- include "kvorum.secretFiles" (list . "cluster.secret") | nindent 12 }}
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+  template: {{- $pod | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.access.Rights;
 import io.kvorum.testing.NeedsLoopbackAliases;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import io.kvorum.testing.TestAccounts;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @NeedsLoopbackAliases
+@NeedsPosix
 class ChartIT {
     private static final String SECURED = "tls.enabled=true,accounts.secretName=accounts,serviceAccount.name=own,";
 
@@ -167,9 +169,10 @@ class ChartIT {
     }
 
     @Test
-    void rendered_without_the_cluster_one_node_installs_grows_to_three_copies_and_shrinks() throws IOException {
+    void rendered_without_the_cluster_one_node_installs_grows_to_three_copies_shrinks_and_grows_again()
+            throws IOException {
         try (Release release = open("gitops")) {
-            for (int replicas : List.of(1, 4, 3)) {
+            for (int replicas : List.of(1, 4, 3, 4)) {
                 release.sync("replicas=" + replicas);
                 release.awaitHealthy(replicas);
             }
@@ -202,6 +205,63 @@ class ChartIT {
             release.run("helm uninstall kv").succeeded();
             assertThat(release.run("helm install kv deploy/chart").failed()).contains("Install with replicas=5 first");
             release.run(upgrade).succeeded();
+        }
+    }
+
+    @Test
+    void an_upgrade_that_would_stop_a_second_pod_is_refused_and_the_refusal_says_how_to_repair() throws IOException {
+        try (Release release = open("repair")) {
+            MarkedPods pods = new MarkedPods(plane, release);
+            String upgrade = "helm upgrade --install kv deploy/chart --set=config.quorum.timeoutMs=";
+            release.run(upgrade + 1000).succeeded();
+            pods.markAll(true, false, true);
+
+            assertThat(release.run(upgrade + 1500).failed())
+                    .contains("down (kv-kvorum-1)", "updateStrategy=OnDelete", "delete pod kv-kvorum-1");
+            release.run(upgrade + 1000, "--set=service.type=NodePort").succeeded();
+            release.run(upgrade + 1500, "--set=updateStrategy=OnDelete").succeeded();
+            pods.awaitUpdated(false, false, false);
+            release.run("kubectl delete pod kv-kvorum-1").succeeded();
+            pods.awaitUpdated(false, true, false);
+            assertThat(release.run(upgrade + 1500).failed()).contains("down (kv-kvorum-1)");
+
+            pods.markAll(true, true, true);
+            release.run(upgrade + 1500).succeeded();
+            pods.awaitUpdated(false, true, true);
+
+            // The last pod is the first to be replaced, so an update that failed there can be corrected.
+            release.run(upgrade + 2000).succeeded();
+            pods.awaitUpdated(false, false, true);
+        }
+    }
+
+    @Test
+    void with_the_admission_policy_an_update_without_helm_pauses_whenever_a_pod_is_down() throws IOException {
+        try (Release release = open("policy")) {
+            MarkedPods pods = new MarkedPods(plane, release);
+            String values = "admissionPolicy.enabled=true,podLabels.edition=";
+            release.applyWithoutHooks(values + "first");
+            pods.markAll(false, true, true);
+            pods.awaitPolicy();
+
+            release.applyWithoutHooks(values + "second");
+            pods.awaitRefusedDeletion(2);
+            pods.awaitUpdated(false, false, false);
+
+            pods.mark(0, true);
+            pods.awaitUpdated(false, false, true);
+            pods.markAll(false, true, false);
+            pods.mark(2, true);
+            pods.awaitRefusedDeletion(1);
+            pods.awaitUpdated(false, false, true);
+
+            release.applyWithoutHooks(values + "second,updateStrategy=OnDelete");
+            pods.awaitUpdated(false, false, true);
+            release.run("kubectl delete pod kv-kvorum-0").succeeded();
+            pods.awaitUpdated(true, false, true);
+            pods.markAll(true, true, true);
+            release.applyWithoutHooks(values + "second");
+            pods.awaitUpdated(true, true, true);
         }
     }
 

@@ -148,14 +148,15 @@ final class ControlPlane implements AutoCloseable {
         assertThat(answer.status()).as(answer.text()).isEqualTo(201);
     }
 
-    /** Does nothing if the resource has been deleted or changed meanwhile. */
-    void setStatus(String collection, JsonNode resource, Map<String, ?> status) {
+    /** Does nothing, and returns false, if the resource has been deleted or changed meanwhile. */
+    boolean setStatus(String collection, JsonNode resource, Map<String, ?> status) {
         String path = collection + "/" + nameOf(resource) + "/status";
         JsonNode patch = JSON.valueToTree(Map.of(
                 "metadata", Map.of("resourceVersion", resource.at("/metadata/resourceVersion")), "status", status));
         NodeApi.Answer answer =
                 api.call("PATCH", path, Map.of("Content-Type", "application/merge-patch+json"), patch, PATIENCE);
         assertThat(answer.status()).as(answer.text()).isIn(200, 404, 409);
+        return answer.status() == 200;
     }
 
     static String nameOf(JsonNode resource) {

@@ -40,6 +40,10 @@ final class Release implements AutoCloseable {
         kubelet = new Kubelet(containers, zones, client);
     }
 
+    String namespace() {
+        return namespace;
+    }
+
     Kubelet kubelet() {
         return kubelet;
     }
@@ -62,11 +66,19 @@ final class Release implements AutoCloseable {
 
     /** As Argo CD: renders without the cluster, runs the hook even before the first sync, and then applies the rest. */
     void sync(String set) throws IOException {
-        String template = "helm template kv deploy/chart " + values + " --set=" + set;
-        apply(run(template, "--show-only=templates/job-scale-down.yaml"));
+        apply(template(set, "--show-only=templates/job-scale-down.yaml"));
         awaitJob(NAME + "-scale-down");
         run("kubectl delete job " + NAME + "-scale-down").succeeded();
-        apply(run(template, "--no-hooks"));
+        applyWithoutHooks(set);
+    }
+
+    /** As the manual says for kubectl. Nothing is pruned. */
+    void applyWithoutHooks(String set) throws IOException {
+        apply(template(set, "--no-hooks"));
+    }
+
+    private ControlPlane.Command template(String set, String flag) throws IOException {
+        return run("helm template kv deploy/chart " + values + " --set=" + set, flag);
     }
 
     private void apply(ControlPlane.Command template) throws IOException {
