@@ -270,12 +270,14 @@ class RollbackSchedulesTest {
         script.join();
         script.start();
         script.remove(script.c);
-        script.c.stop();
+        script.c.kill();
         script.cut(script.a, script.b, true);
         script.b.start();
         script.pass(25);
 
-        assertThat(script.b.process().isReceiving()).as("refuses reads").isTrue();
+        assertThat(script.b.process().coordinator().members().incarnations().isConfirmed())
+                .as("serves its files")
+                .isFalse();
         script.cut(script.a, script.b, false);
         script.start();
         requireSetAside();
