@@ -18,9 +18,7 @@ function Row({ member, colour }) {
   const { diskUsedBytes: disk, diskFreeBytes: free, storage } = member;
   const room = free === null ? null : Math.max(0, free - (storage?.reserveBytes ?? 0));
   const cells = [
-    [h(Badge, { tone: toneOf(member) }, member.state),
-      member.quotas?.some(({ full, limitBytes }) => full && limitBytes > 0) && [' ', h(Badge, { tone: 'warn' }, 'quota used up')],
-      h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
+    [h(Badge, { tone: toneOf(member) }, member.state), h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
     percent(member.share),
     member.keys === null ? '–' : number(member.keys),
     storage?.engine === 'disk'
@@ -30,7 +28,8 @@ function Row({ member, colour }) {
   ];
   return h('tr', null,
     h('th', { scope: 'row' }, h(NodeName, { id: member.id, colour }), member.self && h('span', { class: 'self' }, ' serves this page'),
-      h('small', null, member.address, member.zone && ` · ${member.zone}`)),
+      h('small', null, member.address, member.zone && ` · ${member.zone}`),
+      member.quotas?.some(({ full, limitBytes }) => full && limitBytes > 0) && h(Badge, { tone: 'warn' }, 'quota used up')),
     // On a phone the row becomes a block, and each cell shows its column's name.
     cells.map((cell, index) => h('td', { 'data-column': COLUMNS[index + 1] }, cell)));
 }
