@@ -89,9 +89,10 @@ public final class Proposer implements Rounds {
         request.waits().waitFor(Waits.Cause.PEER);
         // A borrowed turn ends when its lender has the write, and the next round could overtake it at further replicas.
         boolean borrows = replicas.contains(settings.self()) && turns.isPossible() && w(request) <= majority();
-        return request.forwarded() || borrows
+        Future<WriteAnswer> answer = request.forwarded() || borrows
                 ? writeHere(request)
                 : homes.ofWrite(request, replicas).compose(home -> forwardHome(request, home));
+        return shared.voters().explaining(request.key(), answer);
     }
 
     private Future<WriteAnswer> forwardHome(WriteRequest request, String home) {
@@ -177,10 +178,13 @@ public final class Proposer implements Rounds {
                         request.key(),
                         request.deadlineNanos(),
                         own -> write(request, Proposal.ofSent(request, sent), sent.timestamp(), own, decided -> {}));
-        return finished.recover(failure -> Future.failedFuture(
-                ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
-                        ? failure
-                        : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
+        return shared.voters()
+                .explaining(request.key(), finished)
+                .recover(failure -> Future.failedFuture(
+                        ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
+                                ? failure
+                                : new KvorumException(
+                                        FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
     }
 
     private Future<WriteAnswer> write(
@@ -219,7 +223,9 @@ public final class Proposer implements Rounds {
 
     @Override
     public Future<ReadAnswer> read(String key, long deadlineNanos) {
-        return linearizableReads.read(key, deadlineNanos, () -> readOnce(key, RoundCoordination::look, deadlineNanos));
+        Future<ReadAnswer> answer =
+                linearizableReads.read(key, deadlineNanos, () -> readOnce(key, RoundCoordination::look, deadlineNanos));
+        return shared.voters().explaining(key, answer);
     }
 
     @Override
@@ -227,8 +233,9 @@ public final class Proposer implements Rounds {
         if (reservedReads.isBusy(key) && crowded.add(key)) {
             ports.scheduler().after(BorrowedTurns.BUSY_MILLIS, () -> crowded.remove(key));
         }
-        return reservedReads.read(
+        Future<ReadAnswer> answer = reservedReads.read(
                 key, deadlineNanos, () -> readOnce(key, RoundCoordination::lookAndRepair, deadlineNanos));
+        return shared.voters().explaining(key, answer);
     }
 
     @Override

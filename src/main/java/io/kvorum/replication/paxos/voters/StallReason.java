@@ -2,12 +2,16 @@ package io.kvorum.replication.paxos.voters;
 
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.text.ListFormat;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * What keeps a node from voting on all its keys, in words for an operator.
+ * What keeps a node from voting on all its keys, in words for an operator. They name the confirmation only where {@link LostVoters}
+ * finds no other way, and never without its price.
  *
  * @param text what is waited for, and what helps
  * @param mayPass whether it may be over in a moment although nobody does anything
@@ -19,35 +23,52 @@ record StallReason(String text, boolean mayPass) {
             new StallReason("The list of voting nodes cannot be saved to voters.json. Free up disk space", false);
 
     private static final String CONFIRM =
-            "make sure that all former members are permanently stopped, then run \"kvorum cluster confirm\"";
+            "make sure that all former members are permanently stopped, then run \"kvorum cluster confirm\" to"
+                    + " continue with the surviving data. Acknowledged writes may be lost, including counter updates"
+                    + " and locks with their fencing tokens, so a held lock may be granted again";
 
     /**
      * Null when there is none.
      *
+     * @param lostKeys as {@link LostVoters} finds them
      * @param troubles why keys did not come
      */
-    static StallReason of(StatusTally tally, int n, List<String> troubles) {
+    static StallReason of(StatusTally tally, int n, KeyRanges lostKeys, List<String> troubles) {
         if (!tally.hasEnoughMembers(n)) {
             return tooFew(tally, n);
         }
         if (tally.lists().isEmpty()) {
-            return tally.own().departed() > 0
-                    ? new StallReason(
-                            "The list of voting nodes has been lost: no current member has a copy. To recover, "
-                                    + CONFIRM,
-                            false)
-                    : awaiting("choosing its initial voting nodes", tally.absentMembers());
+            return ofMissingList(tally, !lostKeys.isEmpty());
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
                     "A conflicting list of voting nodes was reported by " + ListFormat.format(tally.rivals())
-                            + ". If this persists, " + CONFIRM,
+                            + (lostKeys.isEmpty()
+                                    ? ". It is replaced once all members are up"
+                                    : ". If this persists, " + CONFIRM),
                     true);
         }
         if (!tally.isUpToDate()) {
-            return ofElection(tally);
+            return ofElection(tally, !lostKeys.isEmpty());
         }
-        return tally.own().rights().lacks(tally.lists().last()).isEmpty() ? null : ofTransfer(tally, troubles);
+        KeyRanges lacking = tally.own().rights().lacks(tally.lists().last());
+        if (lacking.isEmpty()) {
+            return null;
+        }
+        return lostKeys.isEmpty() || lostKeys.within(lacking).isEmpty()
+                ? ofTransfer(tally, troubles)
+                : ofLostSources(tally);
+    }
+
+    boolean needsConfirmation() {
+        return text.contains(CONFIRM);
+    }
+
+    /** The message of a failed request for a key whose voters are lost, with the remedy unless it names that already. */
+    static String withConfirmation(String message) {
+        return message.contains(CONFIRM)
+                ? message
+                : message + ". Too many voting nodes are lost. If they cannot be recovered, " + CONFIRM;
     }
 
     static StallReason tooFew(StatusTally tally, int n) {
@@ -58,11 +79,11 @@ record StallReason(String text, boolean mayPass) {
                 false);
     }
 
-    private static StallReason awaiting(String doing, List<String> absent) {
+    private static String awaiting(String doing, List<String> absent) {
         String waiting = absent.isEmpty()
                 ? ""
                 : " and is waiting for " + ListFormat.format(absent) + ". " + startOrRemove(absent);
-        return new StallReason("The cluster is " + doing + waiting, true);
+        return "The cluster is " + doing + waiting;
     }
 
     static String startOrRemove(List<String> absent) {
@@ -71,11 +92,22 @@ record StallReason(String text, boolean mayPass) {
                 : "Start them if they are down, or remove them with \"kvorum cluster leave\"";
     }
 
-    private static StallReason ofElection(StatusTally tally) {
+    private static StallReason ofMissingList(StatusTally tally, boolean isLost) {
+        if (tally.own().departed() == 0) {
+            return new StallReason(awaiting("choosing its initial voting nodes", tally.absentMembers()), true);
+        }
+        return new StallReason(
+                isLost
+                        ? "The list of voting nodes has been lost: no current member has a copy. To recover, " + CONFIRM
+                        : awaiting("looking for its list of voting nodes", tally.absentMembers()),
+                false);
+    }
+
+    private static StallReason ofElection(StatusTally tally, boolean isLost) {
         VoterList voters = tally.lists().inForce();
         List<Voter> supporters = tally.supporters();
         if (supporters.size() >= voters.majority()) {
-            return awaiting("changing its voting nodes", tally.awaitedNewcomers());
+            return new StallReason(awaiting("changing its voting nodes", tally.awaitedNewcomers()), true);
         }
         List<Voter> others = voters.voters().stream()
                 .filter(voter -> !supporters.contains(voter))
@@ -84,48 +116,77 @@ record StallReason(String text, boolean mayPass) {
         String needed = size == 1 ? "its only voting node" : voters.majority() + " of its " + size + " voting nodes";
         return new StallReason(
                 "The cluster needs " + (size == 2 ? "both of its voting nodes" : needed) + ", but "
-                        + described(tally, others)
-                        + (others.size() == 1
-                                ? ". Restart it with its original data directory"
-                                : ". Restart them with their original data directories")
-                        + ". If that is impossible, " + CONFIRM + " to continue with the current members",
+                        + described(tally, others) + (isLost ? recovery(tally, others) : start(tally, others)),
                 true);
     }
 
     private static StallReason ofTransfer(StatusTally tally, List<String> troubles) {
-        List<Voter> gone = tally.sources(tally.lists().last()).stream()
-                .filter(voter -> tally.reportOf(voter) == null)
+        List<Voter> silent = tally.sources(tally.lists().last()).stream()
+                .filter(voter -> !tally.answers(voter.id()))
                 .toList();
         return new StallReason(
                 "Keys are still being copied from other nodes"
-                        + (gone.isEmpty() ? "" : ", but " + described(tally, gone))
+                        + (silent.isEmpty() ? "" : ", but " + described(tally, silent) + start(tally, silent))
                         + (troubles.isEmpty()
                                 ? ""
                                 : ". The last attempt failed and will be retried. Cause: "
                                         + String.join("; ", troubles))
-                        + (gone.isEmpty() && troubles.isEmpty() ? ". Wait for the copy to finish" : "")
-                        + ". If a majority of a key's replicas cannot be recovered, " + CONFIRM
-                        + " to continue with the surviving data",
+                        + (silent.isEmpty() && troubles.isEmpty() ? ". Wait for the copy to finish" : ""),
                 true);
     }
 
-    private static String described(StatusTally tally, List<Voter> voters) {
-        List<String> silent = new ArrayList<>();
-        List<String> clauses = new ArrayList<>();
-        for (Voter voter : voters) {
-            if (tally.answers(voter.id())) {
-                clauses.add(voter.id() + " " + fate(tally, voter));
-            } else {
-                silent.add(voter.id());
-            }
-        }
-        if (!silent.isEmpty()) {
-            clauses.add(0, ListFormat.format(silent) + (silent.size() == 1 ? " is" : " are") + " not responding");
-        }
-        return ListFormat.format(clauses);
+    private static StallReason ofLostSources(StatusTally tally) {
+        List<Voter> gone = tally.lists().lists().stream()
+                .flatMap(list -> list.voters().stream())
+                .filter(voter -> tally.reportOf(voter) == null)
+                .toList();
+        return new StallReason(
+                "Some keys have too few replicas left to copy them from: " + described(tally, gone)
+                        + recovery(tally, gone),
+                true);
     }
 
-    private static String fate(StatusTally tally, Voter voter) {
-        return tally.reportOf(voter) == null ? "has lost its data" : "has a different list of voting nodes";
+    /** What to do about those of the voters that are members, and silent. */
+    private static String start(StatusTally tally, List<Voter> voters) {
+        List<String> down = silent(tally, voters).stream()
+                .filter(tally.own().members()::contains)
+                .toList();
+        return down.isEmpty() ? "" : ". " + startOrRemove(down);
+    }
+
+    /** A voter that has left can still vote with its files. One that has run without them never can again. */
+    private static String recovery(StatusTally tally, List<Voter> voters) {
+        List<String> silent = silent(tally, voters);
+        if (silent.isEmpty()) {
+            return ". To recover, " + CONFIRM;
+        }
+        return ". Restart " + ListFormat.format(silent)
+                + (silent.size() == 1 ? " with its original data directory" : " with their original data directories")
+                + ". If that is impossible, " + CONFIRM;
+    }
+
+    private static List<String> silent(StatusTally tally, List<Voter> voters) {
+        return ids(voters, voter -> !tally.answers(voter.id()));
+    }
+
+    private static List<String> ids(List<Voter> voters, Predicate<Voter> which) {
+        return voters.stream().filter(which).map(Voter::id).distinct().toList();
+    }
+
+    private static String described(StatusTally tally, List<Voter> voters) {
+        List<String> reset = ids(voters, voter -> tally.answers(voter.id()) && tally.reportOf(voter) == null);
+        List<String> differing = ids(voters, voter -> tally.reportOf(voter) != null);
+        return ListFormat.format(Stream.of(
+                        clause(silent(tally, voters), "is", "are", "not responding"),
+                        clause(reset, "was", "were", "started on empty or old files"),
+                        clause(differing, "has", "have", "a different list of voting nodes"))
+                .flatMap(Optional::stream)
+                .toList());
+    }
+
+    private static Optional<String> clause(List<String> ids, String singular, String plural, String words) {
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ListFormat.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words);
     }
 }

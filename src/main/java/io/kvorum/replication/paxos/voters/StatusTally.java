@@ -89,7 +89,11 @@ record StatusTally(Report own, Map<String, Report> reports) {
                 && hasEnoughMembers(n)
                 && own.members().get(0).equals(own.voter().id())
                 && absentMembers().isEmpty()
-                && reports.values().stream().allMatch(report -> report.departed() == 0);
+                && nobodyHasLeft();
+    }
+
+    boolean nobodyHasLeft() {
+        return reports.values().stream().allMatch(report -> report.departed() == 0);
     }
 
     /**

@@ -130,6 +130,11 @@ public final class VoteGate {
         return readGate.refusal(key);
     }
 
+    /** The same answer, whose failure names the remedy if the key's voters are lost. */
+    public <T> Future<T> explaining(String key, Future<T> answer) {
+        return answer.recover(failure -> Future.failedFuture(watch.explained(key, failure)));
+    }
+
     /** Whether {@link #keepListDuring} is possible now. */
     public boolean canKeepList() {
         return watch.file().isIdle();

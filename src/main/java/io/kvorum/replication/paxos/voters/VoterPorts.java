@@ -34,6 +34,6 @@ public interface VoterPorts {
     /** Another voter list is in force. */
     void changed(VoterLists lists);
 
-    /** Requests are refused, and that will not pass by itself; told once for each reason. */
+    /** Requests are refused or voters are lost, and that will not pass by itself; told once for each reason. */
     void stalled(String reason);
 }

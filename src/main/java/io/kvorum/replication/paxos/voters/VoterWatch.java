@@ -18,6 +18,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
@@ -55,6 +56,7 @@ public final class VoterWatch {
     private final Map<Long, ReservedKeyTransfer> transfers = new TreeMap<>();
     private Report told;
     private String warned;
+    private KeyRanges lostKeys = KeyRanges.NONE;
     private long beats;
     private long newsBeat;
     private long refusalBeat = -PATIENT_BEATS;
@@ -63,9 +65,10 @@ public final class VoterWatch {
     private boolean stepDue;
     private boolean stopped;
 
-    /** Both are read by scrapes of the metrics. */
+    /** These three are read by scrapes of the metrics. */
     private volatile VotingStatus status;
 
+    private volatile boolean awaitsConfirmation;
     private final LongAdder refusals = new LongAdder();
 
     /**
@@ -140,6 +143,11 @@ public final class VoterWatch {
         return status;
     }
 
+    /** Whether this node waits for voters that are lost, so that an operator has to act. Callable from any thread. */
+    public boolean awaitsConfirmation() {
+        return awaitsConfirmation;
+    }
+
     /** How often this node had no voters for a round, or no vote in it. Callable from any thread. */
     public long refusals() {
         return refusals.sum();
@@ -202,6 +210,7 @@ public final class VoterWatch {
             if (!stopped && host.trusted() && file.isIdle()) {
                 file.create();
             }
+            lostKeys = KeyRanges.NONE;
             show(VoterLists.NONE, StallReason.STARTING);
             return;
         }
@@ -220,7 +229,8 @@ public final class VoterWatch {
                 .flatMap(ReservedKeyTransfer::troubles)
                 .distinct()
                 .toList();
-        show(own.lists(), StallReason.of(tally, host.n(), troubles));
+        lostKeys = tally.hasEnoughMembers(host.n()) ? LostVoters.keys(tally, host.placement()) : KeyRanges.NONE;
+        show(own.lists(), StallReason.of(tally, host.n(), lostKeys, troubles));
     }
 
     private void noteNews(Report own) {
@@ -297,6 +307,7 @@ public final class VoterWatch {
         String name = lists.isEmpty() ? null : lists.name();
         if (found == null) {
             warned = null;
+            awaitsConfirmation = false;
             status = new VotingStatus(name, VotingStatus.READY, null);
             return;
         }
@@ -307,7 +318,9 @@ public final class VoterWatch {
                 name,
                 moves && stallReason.mayPass() ? VotingStatus.CHANGING : VotingStatus.WAITING,
                 stallReason.text());
-        if (!moves && beats - refusalBeat <= EAGER_BEATS && !stallReason.text().equals(warned)) {
+        awaitsConfirmation = !moves && stallReason.needsConfirmation();
+        boolean refuses = !moves && beats - refusalBeat <= EAGER_BEATS;
+        if ((awaitsConfirmation || refuses) && !stallReason.text().equals(warned)) {
             warned = stallReason.text();
             ports.stalled(warned);
         }
@@ -321,6 +334,16 @@ public final class VoterWatch {
                 ? " while the cluster is updating its list of voting nodes. Try again"
                 : ". " + status.detail();
         return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + why);
+    }
+
+    /** Adds the remedy to any 503 or 504 of a key whose voters are lost. Most requests of a busy key time out in a queue, and see no vote. */
+    Throwable explained(String key, Throwable failure) {
+        return failure instanceof KvorumException refusal
+                        && (refusal.code().status() == 503 || refusal.code() == FailureCode.OUTCOME_UNKNOWN)
+                        && lostKeys.contains(key)
+                ? new KvorumException(
+                        refusal.code(), StallReason.withConfirmation(refusal.getMessage()), refusal.facts())
+                : failure;
     }
 
     /** Yields the node's answer once its lists are learnt, as far as the disk takes them; null when it gives none. */

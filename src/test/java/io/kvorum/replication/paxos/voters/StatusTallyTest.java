@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class StatusTallyTest {
     private static final Placement PLACEMENT = new Placement(3, 4);
+    private static final String CONFIRM = "kvorum cluster confirm";
 
     private final Entropy entropy = new SeededEntropy(1);
     private final VoterLists abc = VoterLists.founded(0, list("abc"), entropy).asSettled();
@@ -45,6 +46,41 @@ class StatusTallyTest {
                 .map(node -> new Report(node, list(members).ids(), departed))
                 .toList();
         return StatusTally.of(reports.get(0), reports);
+    }
+
+    private static String reason(StatusTally tally) {
+        return StallReason.of(tally, 3, LostVoters.keys(tally, PLACEMENT), List.of())
+                .text();
+    }
+
+    @Test
+    void empty_node_takes_the_list_for_lost_only_when_all_members_have_answered_without_one() {
+        VotingRights a = whole("a", VoterLists.NONE);
+        VotingRights b = whole("b", VoterLists.NONE);
+        assertThat(reason(tally("ab", 1, a))).contains("waiting for b").doesNotContain(CONFIRM);
+        assertThat(reason(tally("ab", 1, a, b))).contains(CONFIRM);
+    }
+
+    @Test
+    void source_that_can_never_receive_its_keys_is_as_good_as_lost() {
+        VoterLists ade = abd.followedBy(list("ade"));
+        VotingRights a = whole("a", ade);
+        VotingRights d = whole("d", abc).learn(ade, PLACEMENT, entropy);
+        VotingRights e = whole("e", abc).learn(ade, PLACEMENT, entropy);
+        assertThat(reason(tally("ade", 2, e, a, d))).contains("b and c are not responding", CONFIRM);
+        assertThat(reason(tally("ade", 2, e, a, d, whole("c", ade)))).doesNotContain(CONFIRM);
+        assertThat(reason(tally("ade", 2, e, a, d.received(2, KeyRanges.ALL, PLACEMENT))))
+                .doesNotContain(CONFIRM);
+    }
+
+    @Test
+    void founded_list_cannot_do_without_any_of_its_voters() {
+        VoterLists elected = VoterLists.founded(1, list("abc"), entropy).followedBy(list("abd"));
+        VotingRights a = whole("a", abc).learn(elected, PLACEMENT, entropy);
+        VotingRights b = whole("b", abc).learn(elected, PLACEMENT, entropy);
+        VotingRights d = whole("d", abc).learn(elected, PLACEMENT, entropy);
+        assertThat(reason(tally("abd", 1, a, b, d))).contains("c is not responding", CONFIRM);
+        assertThat(reason(tally("abd", 1, a, b, d, whole("c", elected)))).doesNotContain(CONFIRM);
     }
 
     @Test
@@ -98,7 +134,8 @@ class StatusTallyTest {
         assertThat(tally("ab", 0, b, a).mayFound(1)).isFalse();
         assertThat(tally("abc", 0, a, b).mayFound(1)).isFalse();
         assertThat(tally("ab", 1, a, b).mayFound(1)).isFalse();
-        assertThat(StallReason.of(tally("ab", 1, a, b), 1, List.of()).text()).contains("kvorum cluster confirm");
+        assertThat(reason(tally("ab", 1, a, b))).contains(CONFIRM);
+        assertThat(reason(tally("abc", 0, a, b))).contains("conflicting").doesNotContain(CONFIRM);
     }
 
     @Test
