@@ -206,6 +206,27 @@ tests:
               runbook: src/docs/operate/runbook.md#conditional-writes-are-refused
       - {alertname: KvorumVotersMissing, eval_time: 15m, exp_alerts: []}
 
+  - name: lost voters are told of with the remedy and its price, and a rebuild is not
+    interval: 1m
+    input_series:
+      - series: kvorum_voters_lost{job="kvorum", instance="kv1"}
+        values: 1x5 0x5
+      - series: kvorum_voters_lost{job="kvorum", instance="kv2"}
+        values: 0x10
+      - series: kvorum_voters_pending{job="kvorum", instance="kv2"}
+        values: 1x10
+    alert_rule_test:
+      - alertname: KvorumVotersLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: kvorum, instance: kv1}
+            exp_annotations:
+              summary: >-
+                kv1 refuses conditional writes until its lost voters return or you run kvorum cluster confirm.
+                Acknowledged locks, fencing tokens and counter updates may be lost
+              runbook: src/docs/operate/runbook.md#voters-are-lost
+      - {alertname: KvorumVotersLost, eval_time: 8m, exp_alerts: []}
+
   - name: a disk and a memory that run out are told of before writes are refused
     interval: 1m
     input_series:

@@ -121,6 +121,17 @@ groups:
           summary: "{{ $labels.instance }} is refusing conditional writes: see kvorum cluster status"
           runbook: src/docs/operate/runbook.md#conditional-writes-are-refused
 
+      # This does not pass by itself, so it waits for no refusal. The rebuild of one node never raises it.
+      - alert: KvorumVotersLost
+        expr: kvorum_voters_lost == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} refuses conditional writes until its lost voters return or you run kvorum cluster confirm.
+            Acknowledged locks, fencing tokens and counter updates may be lost
+          runbook: src/docs/operate/runbook.md#voters-are-lost
+
       # Meanwhile no tombstone is purged, and a lone node that waits for a third still keeps the only copies.
       - alert: KvorumMoveUnfinished
         expr: kvorum_move_pending == 1

@@ -96,9 +96,14 @@ public final class KvorumProcess implements AutoCloseable {
 
     /** SIGHUP, as from a terminal that is closed. */
     void hangUp() {
+        signal("HUP");
+    }
+
+    /** Sends the signal of this name, such as STOP. */
+    void signal(String name) {
         try {
             // By the shell, because the kill of procps does not know this name in a Turkish locale.
-            new ProcessBuilder("sh", "-c", "kill -s HUP " + process.pid())
+            new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
                     .inheritIO()
                     .start()
                     .waitFor();

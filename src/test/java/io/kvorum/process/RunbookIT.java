@@ -40,6 +40,9 @@ class RunbookIT {
 
     private static final Duration TWO_WEEKS = Duration.ofSeconds(56);
 
+    private static final String SNAPSHOTS = "All volumes go back to snapshots";
+    private static final String[] REMEDY = {"kvorum cluster confirm", "Acknowledged writes may be lost"};
+
     private final List<SystemdMachine> machines = new ArrayList<>();
     private OperatorShell shell;
 
@@ -108,6 +111,17 @@ class RunbookIT {
     }
 
     @Test
+    void all_volumes_go_back_to_snapshots_of_running_nodes() throws Exception {
+        goBackToSnapshots("memory");
+    }
+
+    @Test
+    @Tag("full")
+    void all_volumes_go_back_to_snapshots_with_records_on_disk() throws Exception {
+        goBackToSnapshots("disk");
+    }
+
+    @Test
     void a_member_returns_after_two_weeks() throws Exception {
         install(SHORT_DAYS);
         kv(2).close();
@@ -158,6 +172,42 @@ class RunbookIT {
         Files.createDirectory(directory.resolve("backups"));
         run("kvorum backup --dir /backups --keep 1");
         loseDisks(1, 2, 3);
+    }
+
+    private void goBackToSnapshots(String engine) throws Exception {
+        // With the default quorum.timeoutMs, a node refuses before the command line gives up.
+        install(JsonObject.of(
+                "quorum", JsonObject.of("peerTimeoutMs", 10_000), "storage", JsonObject.of("engine", engine)));
+        deleteToken();
+        for (SystemdMachine machine : List.of(kv(1), kv(2))) {
+            machine.takeSnapshot();
+            patiently()
+                    .until(() -> kv(3).api().put("traffic", "more", "?w=3").status() == 200
+                            && machine.isSnapshotOutdatedFor(kv(3)));
+        }
+        kv(3).takeSnapshot();
+        patiently().until(() -> kv(1).api().put("order", "ruined", "?w=3").status() == 200);
+
+        follow(SNAPSHOTS, 0);
+        for (SystemdMachine machine : machines) {
+            machine.revertToSnapshot();
+        }
+        follow(SNAPSHOTS, 1);
+        assertThat(firstAnswer(kv(1).api(), "order", "").value()).isEqualTo("paid");
+        assertAllAskForConfirmation();
+        follow(SNAPSHOTS, 2);
+        assertRecovered();
+        machines.forEach(
+                machine -> assertThat(machine.api().ask("/metrics").text()).contains("kvorum_voters_lost 0"));
+    }
+
+    /** The log and the metric come first, because they must not depend on a refused request. */
+    private void assertAllAskForConfirmation() throws Exception {
+        for (SystemdMachine machine : machines) {
+            patiently().untilAsserted(() -> assertThat(machine.log()).contains(REMEDY));
+            patiently().until(() -> machine.api().ask("/metrics").text().contains("kvorum_voters_lost 1"));
+        }
+        run("kvorum cluster status   # prints Acknowledged writes may be lost");
     }
 
     private void loseDisks(int... numbers) {

@@ -2,10 +2,15 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Lives;
 import io.kvorum.testing.Directories;
 import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.Program;
+import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +25,14 @@ final class SystemdMachine implements AutoCloseable {
     private static final Pattern NUMBERED = Pattern.compile("node(\\d)|kv(\\d):8080");
 
     private final Path root;
+    private final String id;
     private final NodeApi api;
     private KvorumProcess process;
 
     /** @param index 0 for node1, whose settings the manual shows; the others rotate its numbers */
     SystemdMachine(Path root, int index, List<Integer> ports, JsonObject overrides) throws IOException {
         this.root = root;
+        this.id = "node" + (index + 1);
         this.api = NodeApi.onLoopback(ports.get(index));
         String documented = String.join(
                 "\n", ManualStep.blocksBelow("deploy.md", "systemd").get(0).lines());
@@ -70,6 +77,45 @@ final class SystemdMachine implements AutoCloseable {
     void loseDisk() {
         close();
         Directories.remove(root.resolve("var"));
+    }
+
+    /** Copies the volume as it is at one moment of the running node. */
+    void takeSnapshot() throws IOException, InterruptedException {
+        process.signal("STOP");
+        try {
+            copy("var", "snapshot");
+        } finally {
+            process.signal("CONT");
+        }
+    }
+
+    void revertToSnapshot() throws IOException, InterruptedException {
+        assertThat(isRunning()).as("the node runs").isFalse();
+        Directories.remove(root.resolve("var"));
+        copy("snapshot", "var");
+    }
+
+    /** Whether the other machine's volume says that this node has written more than its snapshot holds. */
+    boolean isSnapshotOutdatedFor(SystemdMachine other) throws IOException, MalformedRecordException {
+        return Life.parse(other.lives("var").knownText(id))
+                .follows(lives("snapshot").own());
+    }
+
+    private Lives lives(String volume) throws IOException, MalformedRecordException {
+        Path file =
+                root.resolve(volume).resolve("lib/kvorum/kv-data").resolve(id).resolve("lives.json");
+        return Lives.fromJson(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void copy(String from, String to) throws IOException, InterruptedException {
+        Program.Ended copied = Program.run(
+                "cp", "-a", root.resolve(from).toString(), root.resolve(to).toString());
+        assertThat(copied.status()).as(copied.output()).isZero();
+    }
+
+    /** Since the last start. */
+    String log() {
+        return process.output();
     }
 
     private boolean isRunning() {

@@ -167,9 +167,10 @@ public final class ClusterCommand {
     @Command(
             name = "confirm",
             description = {
-                "Resume conditional writes after a majority of the nodes has been lost for good.",
+                "Resume conditional writes after a majority of the nodes has been lost for good, or restored from snapshots.",
                 "First stop every node that is no longer a member, and never restart it with its old data."
-                        + " Otherwise, two conflicting writes could both succeed."
+                        + " Otherwise, two conflicting writes could both succeed.",
+                "Acknowledged writes may be lost, including counter updates and locks with their fencing tokens."
             },
             exitCodeList = {
                 "0:the current members were confirmed, so conditional writes can resume",

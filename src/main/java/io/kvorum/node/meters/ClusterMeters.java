@@ -76,6 +76,9 @@ public final class ClusterMeters {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description("1 while the Paxos voters are changing or this node is catching up before it can vote")
                 .register(registry);
+        Gauge.builder("kvorum.voters.lost", voters, watch -> watch.awaitsConfirmation() ? 1 : 0)
+                .description("1 while so many Paxos voters are lost that the members cannot recover by themselves")
+                .register(registry);
         FunctionCounter.builder("kvorum.voters.refusals", voters, watch -> (double) watch.refusals())
                 .description("Paxos requests rejected because this node was not ready to vote")
                 .register(registry);
