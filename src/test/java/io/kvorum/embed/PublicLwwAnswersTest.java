@@ -35,6 +35,8 @@ class PublicLwwAnswersTest {
     static void start(@TempDir Path directory) {
         nodes = new TestNodes(directory).with("node.zone=eu-1", "storage.quotas=quota/=1KiB");
         nodes.start(1);
+        String ready = nodes.url("node1", "/health/ready");
+        Awaitility.await().until(() -> Http.get(ready).header("X-Kvorum-Time") != null);
         Awaitility.await()
                 .until(() -> Http.put(nodes.url("node1", "/kv/first"), "one", "If-None-Match", "*")
                                 .status()

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,9 @@ class PublicSecurityTest {
         try (LoggedLines audit = LoggedLines.of("kvorum.audit");
                 TestNodes nodes = new TestNodes(directory.resolve("data")).with(settings.toArray(String[]::new))) {
             nodes.startUnmet("node1");
+            // A node sends its time only once it has reached the level that accepts ids.
+            String ready = nodes.url("node1", "/health/ready");
+            Awaitility.await().until(() -> Http.get(ready).header("X-Kvorum-Time") != null);
             Answers asked = new Answers(
                     nodes.vertx("node1"), URI.create(nodes.url("node1", "/")).getPort());
             asked.http("GET /kv/shop/a of nobody", JSON, "");
