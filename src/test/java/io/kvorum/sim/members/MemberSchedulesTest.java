@@ -83,6 +83,8 @@ class MemberSchedulesTest {
     @Test
     void node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges() {
         script = MemberScript.of(4);
+        // A node that leaves without having seen the epoch before does not count as a source.
+        script.pass(2_000);
         String key = script.keyOf(4, 1, 2, 3);
         script.drop(".>3 replicate");
         assertThat(script.put(1, key, "plain")).isEqualTo("written");

@@ -81,7 +81,7 @@ public final class MemberScript {
                 0,
                 KEEP_SECONDS,
                 0);
-        cluster = new SimCluster(settings, builds, 1, null);
+        cluster = new SimCluster(settings, builds, 1, Boolean.getBoolean("script.log") ? System.out::println : null);
         cluster.network().holdBy((from, call, send) -> {
             calls.add(call.path());
             String to = cluster.nodeAt(call.address()).id();
