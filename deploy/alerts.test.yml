@@ -317,6 +317,21 @@ tests:
               summary: "kv1 cannot reload a changed certificate, account or secret file: see its log"
               runbook: src/docs/operate/runbook.md#a-changed-file-is-not-loaded
 
+  - name: set-aside values raise an alert until their file is deleted
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_set_aside_keys{job="kvorum", instance="kv1"}', values: 0x4 3x9 0x5}
+    alert_rule_test:
+      - {alertname: KvorumValuesSetAside, eval_time: 3m, exp_alerts: []}
+      - alertname: KvorumValuesSetAside
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kvorum, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has set aside values from outdated data: kvorum cluster status names the file"
+              runbook: src/docs/operate/runbook.md#values-were-set-aside
+      - {alertname: KvorumValuesSetAside, eval_time: 18m, exp_alerts: []}
+
   - name: a move that takes half an hour raises nothing, and one that takes over an hour does until it ends
     interval: 1m
     input_series:

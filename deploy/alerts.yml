@@ -141,6 +141,13 @@ groups:
           summary: "{{ $labels.instance }} has waited an hour for a layout change to finish: see kvorum cluster status"
           runbook: src/docs/operate/runbook.md#a-move-does-not-end
 
+      - alert: KvorumValuesSetAside
+        expr: kvorum_set_aside_keys > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has set aside values from outdated data: kvorum cluster status names the file"
+          runbook: src/docs/operate/runbook.md#values-were-set-aside
+
       - alert: KvorumSnapshotsFail
         expr: increase(kvorum_snapshots_total{result="failed"}[30m]) > 0
         labels: {severity: warning}

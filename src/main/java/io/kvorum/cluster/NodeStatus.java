@@ -25,6 +25,7 @@ import java.util.List;
  * @param sickness null while it is healthy
  * @param quotas those in force
  * @param staleFiles how many of the files that it follows, or groups of them, failed to reload
+ * @param oldFiles whether it is checking old files, and what it has set aside
  */
 public record NodeStatus(
         String state,
@@ -45,7 +46,8 @@ public record NodeStatus(
         StorageStatus storage,
         Sickness sickness,
         List<QuotaStatus> quotas,
-        Long staleFiles) {
+        Long staleFiles,
+        OldFilesStatus oldFiles) {
     /** It has all that it should have. */
     public static final String UP = "up";
     /** It has yet to receive key ranges. */
@@ -53,7 +55,7 @@ public record NodeStatus(
     /** It does not take part yet, or does not know yet whether it holds all that it should. */
     public static final String STARTING = "starting";
 
-    /** Of a node that tells no accounts, clock, move, peers, requests, storage, sickness, quotas or stale files. */
+    /** Of a node that tells no accounts, clock, move, peers, requests, storage, sickness, quotas, or stale or old files. */
     public NodeStatus(
             String state,
             String version,
@@ -76,6 +78,7 @@ public record NodeStatus(
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null,
                 null,
                 null,

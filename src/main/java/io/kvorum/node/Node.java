@@ -394,6 +394,7 @@ public final class Node {
         LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
         diskMeters =
                 new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
+        view.watchSetAside(() -> diskMeters.setAside(directory.toAbsolutePath().normalize()));
         return null;
     }
 

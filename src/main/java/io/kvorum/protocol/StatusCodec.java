@@ -3,6 +3,7 @@ package io.kvorum.protocol;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.ServedRequests;
 import io.kvorum.cluster.Sickness;
@@ -46,6 +47,7 @@ public final class StatusCodec {
             writeStorage(json, status.storage());
             writeQuotas(json, status.quotas());
             json.writeObjectField("staleFiles", status.staleFiles());
+            writeOldFiles(json, status.oldFiles());
             if (status.sickness() != null) {
                 json.writeStringField("sickness", status.sickness().wireName());
             }
@@ -116,6 +118,21 @@ public final class StatusCodec {
         json.writeEndArray();
     }
 
+    /** Adds {@code "oldFiles":{"checking","setAsideKeys","setAsideFiles"}}, unless there is nothing to tell. */
+    public static void writeOldFiles(JsonGenerator json, OldFilesStatus oldFilesOrNull) throws IOException {
+        if (oldFilesOrNull != null) {
+            json.writeObjectFieldStart("oldFiles");
+            json.writeBooleanField("checking", oldFilesOrNull.checking());
+            json.writeNumberField("setAsideKeys", oldFilesOrNull.setAsideKeys());
+            json.writeArrayFieldStart("setAsideFiles");
+            for (String path : oldFilesOrNull.setAsideFiles()) {
+                json.writeString(path);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+    }
+
     /** Adds {@code "unreachable":["node3"]}, or null. */
     public static void writeUnreachable(JsonGenerator json, List<String> idsOrNull) throws IOException {
         if (idsOrNull == null) {
@@ -173,7 +190,15 @@ public final class StatusCodec {
                 json.getValue("storage") instanceof JsonObject storage ? storage(storage) : null,
                 Sickness.named(text(json, "sickness")),
                 json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null,
-                number(json, "staleFiles"));
+                number(json, "staleFiles"),
+                json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null);
+    }
+
+    private static OldFilesStatus oldFiles(JsonObject json) {
+        return new OldFilesStatus(
+                Boolean.TRUE.equals(json.getValue("checking")),
+                Objects.requireNonNullElse(number(json, "setAsideKeys"), 0L),
+                json.getValue("setAsideFiles") instanceof JsonArray paths ? texts(paths) : List.of());
     }
 
     private static List<QuotaStatus> quotas(JsonArray items) {

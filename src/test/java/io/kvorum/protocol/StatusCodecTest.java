@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.ServedRequests;
 import io.kvorum.cluster.ServedRequests.Bucket;
@@ -45,7 +46,8 @@ class StatusCodecTest {
                 new StorageStatus("disk", 6, 7, 8),
                 Sickness.DISK_HUNG,
                 List.of(new QuotaStatus("a/", 40L, 1, 2, true), new QuotaStatus("", null, 3, 4, false)),
-                1L);
+                1L,
+                new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")));
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

@@ -106,6 +106,7 @@ public final class StatusJson {
         StatusCodec.writeStorage(json, told == null ? null : told.storage());
         StatusCodec.writeQuotas(json, told == null ? null : told.quotas());
         json.writeObjectField("staleFiles", told == null ? null : told.staleFiles());
+        StatusCodec.writeOldFiles(json, told == null ? null : told.oldFiles());
         if (told != null && told.accounts() != null) {
             json.writeStringField("accounts", told.accounts());
         }

@@ -10,6 +10,7 @@ import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
@@ -45,6 +46,7 @@ public final class StatusService {
     private final ReadGate readGate;
     private final NodeHealth health;
     private final Supplier<Quotas> quotas;
+    private final Supplier<OldFilesStatus> oldFiles;
     private final VoterWatch voters;
     private final Moves moves;
     private final Supplier<String> accounts;
@@ -67,6 +69,7 @@ public final class StatusService {
         this.readGate = view.readGate();
         this.health = view.health();
         this.quotas = view::quotas;
+        this.oldFiles = view::oldFiles;
         this.voters = voters;
         this.moves = moves;
         this.accounts = accounts;
@@ -104,7 +107,8 @@ public final class StatusService {
                 storage(),
                 health.diagnosis().confirmed(),
                 quotas.get().usage().stream().map(StatusService::quota).toList(),
-                figure("kvorum.files.stale"));
+                figure("kvorum.files.stale"),
+                oldFiles.get());
     }
 
     private static QuotaStatus quota(QuotaUsage usage) {

@@ -3,12 +3,15 @@ package io.kvorum.node.state;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.NodeHealth;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quotas;
+import java.util.Collections;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +25,7 @@ public final class NodeView {
     private final NodeHealth health;
     private volatile Supplier<WriteProgress> store = () -> WriteProgress.IDLE;
     private volatile Supplier<Quotas> quotas = () -> Quotas.NONE;
+    private volatile Supplier<SortedMap<String, Long>> setAside = Collections::emptySortedMap;
     private volatile Topology topology;
     private volatile Layout layout;
     private volatile Lives lives;
@@ -69,6 +73,16 @@ public final class NodeView {
 
     public Quotas quotas() {
         return quotas.get();
+    }
+
+    /** To be called when the disk is open, with the number of records by the path of their set-aside file. */
+    public void watchSetAside(Supplier<SortedMap<String, Long>> ofDisk) {
+        setAside = ofDisk;
+    }
+
+    public OldFilesStatus oldFiles() {
+        Lives known = lives;
+        return OldFilesStatus.of(known != null && known.isQuarantined(), setAside.get());
     }
 
     /** Whether keys are on their way to this node, or to others by a move. Scripts wait for the end of that before the next change. */

@@ -1,6 +1,7 @@
 package io.kvorum.replication.status;
 
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.text.ListFormat;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What is amiss on nodes that are otherwise healthy: their quotas, and the files that they reload. */
+/** What is amiss on nodes that are otherwise healthy: their quotas, the files that they reload, and old files. */
 public final class NodeWarnings {
     private NodeWarnings() {}
 
@@ -28,7 +29,26 @@ public final class NodeWarnings {
         List<String> warnings = new ArrayList<>(usedUp(quotas));
         differing(quotas).ifPresent(warnings::add);
         failedReloads(statuses).ifPresent(warnings::add);
+        new TreeMap<>(statuses)
+                .forEach((id, status) -> oldFiles(id, status.oldFiles()).ifPresent(warnings::add));
         return warnings;
+    }
+
+    /** The files are named only after the check, which appends to them. */
+    private static Optional<String> oldFiles(String id, OldFilesStatus status) {
+        if (status == null || (!status.checking() && status.setAsideKeys() == 0)) {
+            return Optional.empty();
+        }
+        String keys = status.setAsideKeys() == 1 ? "1 key" : status.setAsideKeys() + " keys";
+        if (status.checking()) {
+            return Optional.of(id + " may have outdated data, and serves no reads until it has checked it against the"
+                    + " other replicas. If this persists, make sure that every member is running."
+                    + (status.setAsideKeys() == 0 ? "" : " It has set aside " + keys + " so far."));
+        }
+        return Optional.of(
+                id + " has set aside " + keys + " from outdated data in " + ListFormat.format(status.setAsideFiles())
+                        + ". Most such keys were deleted on purpose. List them with \"kvorum restore FILE --dry-run\", restore any"
+                        + " that you need with \"kvorum restore FILE --key KEY\", and then delete the file.");
     }
 
     private static List<String> usedUp(SortedMap<String, List<QuotaStatus>> quotas) {

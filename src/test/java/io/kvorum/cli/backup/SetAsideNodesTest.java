@@ -122,16 +122,17 @@ class SetAsideNodesTest extends CliTest {
         assertThat(before).hasSameSizeAs(KEYS);
         purgeAndRevert();
 
+        nodes.stop("node3");
         nodes.start("node2");
+        patiently().until(() -> kvorum("cluster", "status").out().contains("node2 may have outdated data"));
+        nodes.start("node3");
+        patiently().until(() -> kvorum("cluster", "status").out().contains("node2 has set aside 8 keys"));
         patiently().until(() -> secondNode().getString("state").equals("up"));
         assertThat(exported()).isEmpty();
-        String file;
-        try (Stream<Path> files = Files.list(directory.resolve("node2"))) {
-            file = files.map(Path::toString)
-                    .filter(name -> name.contains("set-aside-"))
-                    .findFirst()
-                    .orElseThrow();
-        }
+        String file = secondNode()
+                .getJsonObject("oldFiles")
+                .getJsonArray("setAsideFiles")
+                .getString(0);
 
         stdin = kvorum("backups", "cat", file).bytes();
         assertThat(kvorum("restore", "-").out()).isEqualTo("restored 8 keys\n");

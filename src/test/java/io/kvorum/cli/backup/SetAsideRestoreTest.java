@@ -2,6 +2,7 @@ package io.kvorum.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.kvorum.cli.CliTest;
 import io.kvorum.testing.Http;
@@ -11,6 +12,7 @@ import io.kvorum.version.Record;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -159,6 +161,24 @@ class SetAsideRestoreTest extends CliTest {
         run("restore", file, "--key", "k", "--prefix", "p").failed(2, "usage");
         run("restore", file, "--key", "").failed(2, "usage");
         run("restore", file, "--as-siblings", "--missing-only").failed(2, "usage");
+    }
+
+    @Test
+    void status_and_metric_show_a_file_from_before_the_start_until_it_is_discarded() throws IOException {
+        start("lww");
+        nodes.stop("node1");
+        Path file = directory.resolve("node1").resolve("set-aside-1.ndjson");
+        Files.writeString(file, lines(value("a", "v"), value("b", "v")));
+        nodes.start("node1");
+
+        assertThat(kvorum("cluster", "status").out())
+                .contains("Warning: node1 has set aside 2 keys", file.toString(), "kvorum restore FILE");
+        assertThat(Http.get(nodes.url("node1", "/metrics")).body()).contains("\nkvorum_set_aside_keys 2");
+
+        run("backups", "discard", file.toString()).succeeded();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !kvorum("cluster", "status").out().contains("set aside"));
+        assertThat(Http.get(nodes.url("node1", "/metrics")).body()).contains("\nkvorum_set_aside_keys 0");
     }
 
     @Test

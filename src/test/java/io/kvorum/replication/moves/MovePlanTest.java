@@ -74,6 +74,7 @@ class MovePlanTest {
                 storage,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.replication.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,10 @@ class NodeWarningsTest {
     private static final NodeStatus OLDER = status(null, null);
 
     private static NodeStatus status(List<QuotaStatus> quotas, Long staleFiles) {
+        return status(quotas, staleFiles, null);
+    }
+
+    private static NodeStatus status(List<QuotaStatus> quotas, Long staleFiles, OldFilesStatus oldFiles) {
         return new NodeStatus(
                 "up",
                 null,
@@ -31,7 +36,8 @@ class NodeWarningsTest {
                 null,
                 null,
                 quotas,
-                staleFiles);
+                staleFiles,
+                oldFiles);
     }
 
     private static NodeStatus with(QuotaStatus... quotas) {
@@ -53,6 +59,23 @@ class NodeWarningsTest {
         assertThat(NodeWarnings.of(Map.of(
                         "a", with(closed, share("c/", 40, 100)), "b", with(share("c/", 40, 900), closed), "c", OLDER)))
                 .isEmpty();
+    }
+
+    @Test
+    void set_aside_file_is_named_with_its_command_once_the_check_has_ended() {
+        List<String> files = List.of("/data/set-aside-1.ndjson");
+        List<String> warnings = NodeWarnings.of(Map.of(
+                "a", status(null, 0L, new OldFilesStatus(true, 2, files)),
+                "b", status(null, 0L, new OldFilesStatus(false, 1, files)),
+                "c", status(null, 0L, new OldFilesStatus(false, 0, List.of())),
+                "d", OLDER));
+
+        assertThat(warnings).hasSize(2);
+        assertThat(warnings.get(0))
+                .startsWith("a may have outdated data")
+                .endsWith("2 keys so far.")
+                .doesNotContain(files);
+        assertThat(warnings.get(1)).startsWith("b has set aside 1 key ").contains(files.get(0), "kvorum restore FILE");
     }
 
     @Test
