@@ -38,7 +38,7 @@ lower limit, because Kubernetes refuses a request above its limit.
 A container's variables. Takes a list of them, of which the last of each name counts: server-side apply refuses a name that comes twice.
 
 Older JDKs miss the memory limit on kernels without cgroup v1 (JDK-8349988), so the JVM is told. It reads JAVA_TOOL_OPTIONS before all
-other flags, and the user's own follow the chart's in it, so every flag of the user's wins.
+other flags, and the user's own follow the chart's in it, so the user's -XX:MaxRAM wins.
 */}}
 {{- define "kvorum.env" -}}
 {{- $options := "-XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAM=$(CONTAINER_MEMORY_BYTES)" -}}
