@@ -4,6 +4,7 @@ import io.kvorum.client.http.CallState;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.request.RequestOptions;
@@ -116,6 +117,11 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     @Override
     public long extraMillis() {
         return extraMillis;
+    }
+
+    @Override
+    public long bytes() {
+        return pending.stream().mapToLong(item -> BatchItems.sizeWithId(item.request.request())).sum();
     }
 
     @Override

@@ -35,6 +35,8 @@ import java.util.function.LongSupplier;
 public final class Forwarder {
     private static final int ROUND_TRIPS_IN_WINDOW = 4;
     private static final int SMOOTHING = 8;
+    /** 8 Mbit/s. The window has to stay open while a large value crosses a slow line between nodes. */
+    private static final int MIN_BYTES_PER_MILLI = 1_000;
 
     private final ReplicationPorts ports;
     private final BooleanSupplier givesIds;
@@ -132,7 +134,8 @@ public final class Forwarder {
         }
 
         private void send(String node) {
-            long patienceMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(typicalNanos);
+            long patienceMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(typicalNanos)
+ + (request.value() == null ? 0 : request.value().bytes().length / MIN_BYTES_PER_MILLI);
             WriteRequest attempt = own == null
                     ? request
                     : request.withOptions(request.options().and(own.nextAttempt(patienceMillis)));

@@ -40,6 +40,11 @@ public final class EndpointStats {
         saysSick = sick;
     }
 
+    /** Notes that more of a response has arrived. */
+    public void heard(long nowNanos) {
+        heardNanos = nowNanos;
+    }
+
     public boolean saysSick() {
         return saysSick;
     }

@@ -35,6 +35,9 @@ public interface Payload<T> {
     /** How much longer than a small call of one key it may take. */
     long extraMillis();
 
+    /** About how large its request is. */
+    long bytes();
+
     /** Whether some attempt may have been applied. */
     boolean isInDoubt();
 

@@ -18,6 +18,7 @@ public final class SinglePayload<T> implements Payload<T> {
     private final Policy policy;
     private final CallState state;
     private final long extraMillis;
+    private final long bytes;
 
     /** Null until the call is sent as a request of its own. */
     private HttpCall<T> made;
@@ -27,6 +28,7 @@ public final class SinglePayload<T> implements Payload<T> {
         this.policy = policy;
         this.state = new CallState(call.write());
         this.extraMillis = EXTRA_MILLIS;
+        this.bytes = call.body() == null ? 0 : call.body().length();
     }
 
     /** @param ids null if writes get none */
@@ -34,7 +36,8 @@ public final class SinglePayload<T> implements Payload<T> {
         this.call = call;
         this.policy = Policy.RETRY;
         this.state = new CallState(ofKey, ids);
-        this.extraMillis = BatchItems.size(ofKey) / BYTES_PER_MILLI;
+        this.bytes = BatchItems.size(ofKey);
+        this.extraMillis = bytes / BYTES_PER_MILLI;
     }
 
     @Override
@@ -55,6 +58,11 @@ public final class SinglePayload<T> implements Payload<T> {
     @Override
     public long extraMillis() {
         return extraMillis;
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
     }
 
     @Override

@@ -13,6 +13,9 @@ import java.util.List;
 
 /** A call as an item of a {@code SharedBatch}. Unlike {@link Messages}, this keeps a JSON document as it is spelt. */
 public final class BatchItems {
+    /** About what the id and window of a write take. */
+    private static final int ID_BYTES = 160;
+
     /** Four still share a batch. A larger value gains little there, and would delay the other items. */
     private static final int MOST_BYTES = 16 * 1024;
 
@@ -43,6 +46,11 @@ public final class BatchItems {
     public static int size(KvRequest request) {
         return request.key().length()
                 + (request.value() == null ? 0 : request.value().bytes().length);
+    }
+
+    /** As {@link #size}, with the fields of an attempt, which often outweigh key and value. */
+    public static int sizeWithId(KvRequest request) {
+        return size(request) + (request.operation().isWrite() ? ID_BYTES : 0);
     }
 
     /**

@@ -13,6 +13,11 @@ class AttemptState {
     /** When it was sent; before that, when it began. */
     long sinceNanos = HttpTransport.nanoTime();
 
+    /** How long its request may take to reach the node. */
+    long uploadMillis;
+    /** Null until the response to a request of its own has begun. */
+    Download download;
+
     long tookMillis;
     boolean open = true;
     /** Null unless it has failed. */

@@ -1,6 +1,7 @@
 package io.kvorum.client.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.failover.Endpoints;
@@ -79,7 +80,11 @@ final class CallRouting {
     }
 
     boolean isOverdue(AttemptState attempt, Endpoint target, long elapsedMillis, long remainingMillis) {
-        long age = attempt.ageMillis();
+        long age = attempt.ageMillis() - attempt.uploadMillis;
+        if (attempt.download == null) {
+            // The response may be queuing behind another.
+            age = Math.min(age, NANOSECONDS.toMillis(HttpTransport.nanoTime() - transport.lineFullNanos()));
+        }
         // With one connection, a hedge would overtake the calls before it.
         if (transport.options().connections() == 1) {
             return !untried.isEmpty() && age >= attempt.share;

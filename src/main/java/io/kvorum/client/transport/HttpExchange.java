@@ -63,6 +63,9 @@ public final class HttpExchange<T> {
     /** A refusal that lasts longer is an outage, of which the application should hear soon. */
     private static final long PASSING_MILLIS = 1_000;
 
+    /** 2 Mbit/s. A line can slow down after it was measured, and a hedge would then make both uploads late. */
+    private static final int MAX_UNHEDGED_BYTES_PER_MILLI = 250;
+
     private static final int MAX_UNKNOWN_OUTCOMES = 5;
 
     private final HttpTransport transport;
@@ -210,10 +213,15 @@ public final class HttpExchange<T> {
         Attempt attempt = latest;
         long age = attempt.ageMillis();
         after(reviewMillis(age), this::review);
+        boolean isArriving =
+                attempt.download != null && attempt.download.isOnTime(HttpTransport.nanoTime(), remainingMillis());
         long quietMillis = attempt.stats.patienceMillis(payload.isWrite()) / 2;
         if (age >= quietMillis
                 && !attempt.stats.wasHeardSince(HttpTransport.nanoTime() - MILLISECONDS.toNanos(quietMillis))) {
             transport.healthChecks().suspect(attempt.endpoint);
+        }
+        if (isArriving && !endpoints.isSilent(attempt.endpoint)) {
+            return;
         }
         Endpoint target = routing.target();
         boolean isBetter = endpoints.isBetter(target, attempt.endpoint);
@@ -538,7 +546,7 @@ public final class HttpExchange<T> {
         public Future<?> sendAlone() {
             try {
                 return new SingleRequest(
-                                transport, endpoint, payload, requestId, waitMillis == null ? null : heldMillis)
+                                transport, endpoint, payload, requestId, waitMillis == null ? null : heldMillis, begun -> download = begun)
                         .send(nodeDeadline(), patienceMillis(), this::connected)
                         .onComplete(this::answered, this::failed);
             } catch (RuntimeException e) {
@@ -554,22 +562,26 @@ public final class HttpExchange<T> {
                 request.reset();
                 return Future.failedFuture("The attempt was abandoned");
             }
-            return Future.succeededFuture(SingleRequest.withFields(request, markSent(request::reset)));
+            return Future.succeededFuture(SingleRequest.withFields(request, markSent(payload.bytes(), request::reset)));
         }
 
         @Override
-        public byte[] send(String batchId, Runnable abandonItem) {
+        public byte[] send(String batchId, int batchBytes, Runnable abandonItem) {
             requestId = batchId;
-            return BatchItems.json(ofKey, markSent(abandonItem), nodeDeadline());
+            return BatchItems.json(ofKey, markSent(batchBytes, abandonItem), nodeDeadline());
         }
 
         /** The window opens only now, so that the wait for a connection does not use it up. */
-        private RequestOptions markSent(Runnable abandonRequest) {
+        private RequestOptions markSent(long bytes, Runnable abandonRequest) {
             abandon = abandonRequest;
             sinceNanos = HttpTransport.nanoTime();
             lastSent = this;
             countAsRival(1);
-            return payload.beginAttempt(Math.min(stats.windowMillis() + payload.extraMillis(), timeoutMillis / 2));
+            long allowance = transport.uploads().allowanceMillis(bytes);
+            uploadMillis = Math.max(allowance, bytes / MAX_UNHEDGED_BYTES_PER_MILLI);
+            long window = Math.min(stats.windowMillis() + payload.extraMillis(), timeoutMillis / 2);
+            // A window that closes during the upload costs a second upload, so this one may leave no time for a repeat.
+            return payload.beginAttempt(Math.max(window, Math.min(window + allowance, remainingMillis())));
         }
 
         void countAsRival(int change) {

@@ -61,6 +61,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -128,6 +129,10 @@ public final class HttpTransport {
     private final Outboxes outboxes;
 
     private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
+    private final Uploads uploads = new Uploads(HttpTransport::nanoTime);
+    /** When part of a response last arrived that {@linkplain Download#fillsLine fills the line}. */
+    private volatile long lineFullNanos = nanoTime();
+
     private final ReadSizes readSizes = new ReadSizes();
     /** For requests that run on the context of their caller. */
     private final Scheduler timers = new ContextTimers();
@@ -302,6 +307,24 @@ public final class HttpTransport {
         return healthChecks;
     }
 
+    Uploads uploads() {
+        return uploads;
+    }
+
+    long lineFullNanos() {
+        return lineFullNanos;
+    }
+
+    /** Notes a part of a response's body. */
+    void arrived(Endpoint endpoint, Download download, int bytes) {
+        long now = nanoTime();
+        download.arrived(bytes, now);
+        if (download.fillsLine()) {
+            lineFullNanos = now;
+            endpoints.stats(endpoint).heard(now);
+        }
+    }
+
     RetryBudget budget() {
         return budget;
     }
@@ -363,15 +386,23 @@ public final class HttpTransport {
         return header == null ? request : request.putHeader("Authorization", header);
     }
 
-    /** Reads an answer to its end, within this client's limit. */
-    Future<HttpCall.Answer> wholeAnswer(HttpClientResponse response, String requestId) {
+    /**
+     * Reads an answer to its end, within this client's limit.
+     *
+     * @param begun is given the progress of the body
+     */
+    Future<HttpCall.Answer> wholeAnswer(
+            Endpoint endpoint, HttpClientResponse response, String requestId, Consumer<Download> begun) {
         Promise<HttpCall.Answer> whole = Promise.promise();
         // The decoder refuses a length that is no number.
         String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
-        Buffer body = Buffer.buffer(
-                declared == null ? 0 : (int) Math.min(Long.parseLong(declared.strip()), MOST_RESERVED_BYTES));
+        long length = declared == null ? 0 : Long.parseLong(declared.strip());
+        Buffer body = Buffer.buffer((int) Math.min(length, MOST_RESERVED_BYTES));
+        Download download = new Download(length, nanoTime());
+        begun.accept(download);
         response.exceptionHandler(whole::tryFail);
         response.handler(chunk -> {
+            arrived(endpoint, download, chunk.length());
             if (body.length() + (long) chunk.length() > options.maxAnswerBytes()) {
                 whole.tryFail(answerTooLong());
                 response.request().reset();

@@ -91,10 +91,11 @@ final class Outbox {
         /**
          * It leaves in a batch, and may be applied from now on.
          *
+         * @param batchBytes about how large the batch is
          * @param abandon to be run if it stops waiting for its answer
          * @return its item in the batch
          */
-        byte[] send(String requestId, Runnable abandon);
+        byte[] send(String requestId, int batchBytes, Runnable abandon);
 
         /** It was not taken, because too many calls wait already. */
         void queueFull();

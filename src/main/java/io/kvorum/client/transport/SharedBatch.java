@@ -5,6 +5,7 @@ import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.http.HttpCall;
+import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.BatchResults;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.failure.FailureCode;
@@ -104,8 +105,10 @@ final class SharedBatch {
 
     private Future<Void> sendOn(HttpClientRequest request) {
         Map<String, List<Outbox.Call>> byKey = new LinkedHashMap<>();
+        int bytes = 0;
         for (Outbox.Call call : calls) {
             if (call.isWanted()) {
+                bytes += BatchItems.sizeWithId(call.request());
                 byKey.computeIfAbsent(call.request().key(), first -> new ArrayList<>(1))
                         .add(call);
             }
@@ -117,11 +120,11 @@ final class SharedBatch {
         ByteArrayBuilder body = new ByteArrayBuilder();
         for (List<Outbox.Call> sharers : byKey.values()) {
             body.write(items.isEmpty() ? '[' : ',');
-            body.write(addItem(sharers, request));
+            body.write(addItem(sharers, bytes, request));
         }
         body.write(']');
         long sentNanos = HttpTransport.nanoTime();
-        return request.send(Buffer.buffer(body.toByteArray()))
+        return transport.uploads().follow(body.size(), request.send(Buffer.buffer(body.toByteArray())))
                 .andThen(head -> {
                     if (head.succeeded()) {
                         transport.heard(endpoint, head.result(), sentNanos);
@@ -130,18 +133,18 @@ final class SharedBatch {
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport
-                                .wholeAnswer(response, requestId)
+                                .wholeAnswer(endpoint, response, requestId, refusal -> {})
                                 .onSuccess(this::answeredAsWhole)
                                 .mapEmpty());
     }
 
     /** Yields the item of the latest of these calls, which has the most time left. */
-    private byte[] addItem(List<Outbox.Call> sharers, HttpClientRequest request) {
+    private byte[] addItem(List<Outbox.Call> sharers, int batchBytes, HttpClientRequest request) {
         items.add(sharers);
         awaited += sharers.size();
         byte[] item = null;
         for (Outbox.Call call : sharers) {
-            item = call.send(requestId, () -> {
+            item = call.send(requestId, batchBytes, () -> {
                 // The connection is given up with the last call that waits on it.
                 if (sharers.remove(call) && --awaited == 0) {
                     request.reset();
@@ -167,7 +170,11 @@ final class SharedBatch {
         String id = HttpCall.requestId(response.headers(), requestId);
         BatchResults cutter = new BatchResults(transport.options().maxAnswerBytes(), result -> tell(result, id));
         response.exceptionHandler(read::tryFail);
-        response.handler(piece -> cutter.add(piece.getBytes()));
+        Download download = new Download(0, HttpTransport.nanoTime());
+        response.handler(piece -> {
+            transport.arrived(endpoint, download, piece.length());
+            cutter.add(piece.getBytes());
+        });
         response.endHandler(read::tryComplete);
         return read.future();
     }

@@ -7,8 +7,10 @@ import io.kvorum.request.RequestField;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -16,9 +18,10 @@ import java.util.function.Function;
  * {@link HttpExchange}.
  *
  * @param waitMillis how long the node may hold it; null unless it is a long poll
+ * @param responding is given the progress of the response once that has begun
  */
 record SingleRequest(
-        HttpTransport transport, Endpoint endpoint, Payload<?> payload, String requestId, Long waitMillis) {
+        HttpTransport transport, Endpoint endpoint, Payload<?> payload, String requestId, Long waitMillis, Consumer<Download> responding) {
     /**
      * Sends the request and reads its whole answer. Throws when the client is closed or the request cannot be built.
      *
@@ -55,9 +58,11 @@ record SingleRequest(
     private Future<HttpCall.Answer> sendOn(HttpClientRequest request) {
         Buffer body = payload.body();
         long sentNanos = HttpTransport.nanoTime();
-        return (body == null ? request.send() : request.send(body)).compose(response -> {
+        Future<HttpClientResponse> head =
+                body == null ? request.send() : transport.uploads().follow(body.length(), request.send(body));
+        return head.compose(response -> {
             transport.heard(endpoint, response, sentNanos);
-            return transport.wholeAnswer(response, requestId);
+            return transport.wholeAnswer(endpoint, response, requestId, responding);
         });
     }
 

@@ -14,13 +14,17 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.OneEventLoop;
+import io.kvorum.client.PutOptions;
+import io.kvorum.client.PutResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Attempt;
+import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
@@ -29,10 +33,13 @@ import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,6 +49,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two scripted nodes that pass every probe. The deadline is a day, so no call ends by waiting for it. */
 @ExtendWith(VertxExtension.class)
 class RetriesTest {
+    /** Its window lasts about a minute before the client has measured its line, so it is not hedged during a test. */
+    private static final String LARGE = "x".repeat(900_000);
+
+    /** A plain write with these options is never replaced, so it gives up without waiting for its window. */
+    private static final PutOptions KEEP = PutOptions.DEFAULT.keepTtl();
+
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
     private volatile Consumer<Sent> script = Sent::succeed;
     private volatile boolean takesIds = true;
@@ -62,6 +75,16 @@ class RetriesTest {
         JsonObject result() {
             return JsonObject.of(
                     "status", 200, "key", "k", "value", node, "timestamp", node + ".00000", "keys", List.of());
+        }
+
+        /** As a real node answers a plain write. */
+        void succeedInWindow() {
+            String timestamp = Window.parse(field("window")).from().next().toString();
+            JsonObject replicas = JsonObject.of("n", 3, "acked", 1, "ackedBy", List.of("a"));
+            request.response()
+                    .end(result().put("timestamp", timestamp)
+                            .put("replicas", replicas)
+                            .encode());
         }
 
         void succeed() {
@@ -217,6 +240,112 @@ class RetriesTest {
         assertThat(Window.parse(sent.get(1).field("window")).from())
                 .isGreaterThanOrEqualTo(
                         Window.parse(sent.get(0).field("window")).to());
+    }
+
+    /** Leaves the first attempt of the call without a response. */
+    private <T> Future<T> withoutResponse(Supplier<Future<T>> call, Consumer<Sent> atOthers) {
+        Promise<Void> arrived = Promise.promise();
+        script = attempt -> {
+            if (!arrived.tryComplete()) {
+                atOthers.accept(attempt);
+            }
+        };
+        Future<T> result = call.get();
+        await(arrived.future());
+        return result;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "delete", "expire", "add", "take", "conditional", "batch"})
+    void a_put_is_not_repeated_after_any_later_write_to_its_key(String later) {
+        Future<PutResult> pending = withoutResponse(() -> client.put("k", Value.text(LARGE), KEEP), Sent::succeed);
+        Future<?> written =
+                switch (later) {
+                    case "put" -> client.put("k", "paid");
+                    case "delete" -> client.delete("k");
+                    case "expire" -> client.expire("k", PutOptions.DEFAULT);
+                    case "add" -> client.add("k", 1);
+                    case "take" -> client.take("k");
+                    case "conditional" -> client.put("k", Value.text("paid"), PutOptions.DEFAULT.ifMatch("a:1"));
+                    default -> client.batch(List.of(BatchRequest.delete("k")));
+                };
+        await(written);
+        sent.get(0).request.connection().close();
+
+        failure(pending, UnknownOutcomeException.class);
+        assertThat(sent).filteredOn(call -> call.body.contains(LARGE)).hasSize(1);
+    }
+
+    @Test
+    void a_lost_batch_is_repeated_without_the_item_that_a_later_write_has_overtaken() {
+        Future<List<BatchOutcome>> batch = withoutResponse(
+                () -> client.batch(
+                        List.of(BatchRequest.put("k", Value.text(LARGE), KEEP), BatchRequest.add("other", 1, AddOptions.DEFAULT))),
+                call -> call.answerItems(item -> call.result()));
+        await(client.batch(List.of(BatchRequest.add("k", 1, AddOptions.DEFAULT))));
+        sent.get(0).request.connection().close();
+
+        assertThat(await(batch).get(0).failure()).isInstanceOf(UnknownOutcomeException.class);
+        assertThat(await(batch).get(1).succeeded()).isTrue();
+        assertThat(sent).filteredOn(call -> call.body.contains(LARGE)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overlapping_puts_to_one_key_all_succeed_past_a_hung_node_without_repeating_an_overtaken_one(boolean batching) {
+        client = KvClient.http(vertx, options.batching(batching));
+        script(call -> {}, Sent::succeedInWindow);
+        List<Future<PutResult>> puts =
+                IntStream.range(0, 3).mapToObj(i -> client.put("k", "v" + i)).toList();
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+            await(client.put("k", "later"));
+            return puts.stream().allMatch(Future::isComplete);
+        });
+
+        assertThat(puts).allMatch(put -> await(put).replicas().names().equals(List.of("a")));
+        assertThat(sent).filteredOn(call -> call.node == 2).noneMatch(call -> call.body.contains("v0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "conditional", "batch"})
+    void a_large_write_that_is_slow_to_arrive_is_sent_once_and_its_window_is_still_open(String kind) {
+        Value file = Value.text(LARGE);
+        boolean batch = kind.equals("batch");
+        script = call -> vertx.setTimer(800, arrived -> call.answerItems(item -> call.result()));
+        Future<?> written = batch
+                ? client.batch(List.of(BatchRequest.put("k", file, PutOptions.DEFAULT)))
+                : client.put("k", file, kind.equals("put") ? PutOptions.DEFAULT : PutOptions.DEFAULT.ifMatch("a:1"));
+        await(written);
+
+        assertThat(sent).hasSize(1);
+        if (!kind.equals("conditional")) {
+            Window window = Window.parse(batch ? sent.get(0).items().get(0).getString("window") : sent.get(0).field("window"));
+            assertThat(window.to().millis() - window.from().millis()).isGreaterThan(5_000);
+        }
+    }
+
+    @Test
+    void a_response_that_keeps_arriving_is_not_asked_for_again() {
+        AtomicInteger parts = new AtomicInteger();
+        List<Integer> partsBeforeRequest = new CopyOnWriteArrayList<>();
+        script = call -> {
+            partsBeforeRequest.add(parts.get());
+            if (sent.size() == 1) {
+                call.request.response().setChunked(true);
+                vertx.setPeriodic(50, timer -> {
+                    call.request.response().write(" ".repeat(8_000));
+                    if (parts.incrementAndGet() == 16) {
+                        vertx.cancelTimer(timer);
+                        call.succeed();
+                    }
+                });
+            }
+        };
+
+        await(client.list(ListOptions.DEFAULT));
+
+        // On a slow machine, a hedge can leave before the response has begun.
+        assertThat(partsBeforeRequest).allMatch(count -> count < 4);
     }
 
     @Test

@@ -1,0 +1,88 @@
+package io.kvorum.client.transport;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpClientResponse;
+import java.util.function.LongSupplier;
+
+/**
+ * Estimates how long a request may take to reach its node. The client cannot watch that, because buffers and proxies take a body long
+ * before the node has it. So the line counts as slow until large requests have shown otherwise. All endpoints share it. Thread-safe.
+ */
+final class Uploads {
+    /** Smaller requests are cheap to send again, and say nothing about the line. */
+    static final int MIN_BYTES = 4096;
+
+    /** 128 kbit/s. */
+    private static final double UNMEASURED_BYTES_PER_MILLI = 16;
+
+    /** How many times slower than measured an upload may be. */
+    private static final int TOLERANCE = 4;
+
+    /** Traffic shapers let short bursts pass, so a measurement speaks only for requests of up to so many times its size. */
+    private static final int MAX_EXTRAPOLATION = 4;
+
+    private final LongSupplier nanoTime;
+    private volatile long bytesUnderWay;
+    private long largestMeasured;
+    private double bytesPerMilli = UNMEASURED_BYTES_PER_MILLI;
+
+    Uploads(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** How long a request of this size may take if it leaves now, beside those that are under way. */
+    long allowanceMillis(long bytes) {
+        long own = bytes < MIN_BYTES ? 0 : bytes;
+        if (own + bytesUnderWay == 0) {
+            return 0;
+        }
+        synchronized (this) {
+            long unmeasured = Math.max(0, own - MAX_EXTRAPOLATION * largestMeasured);
+            return (long) (unmeasured / UNMEASURED_BYTES_PER_MILLI + (own - unmeasured + bytesUnderWay) / bytesPerMilli);
+        }
+    }
+
+    /** Follows a request that has just left, until its response begins. */
+    Future<HttpClientResponse> follow(int bytes, Future<HttpClientResponse> response) {
+        if (bytes < MIN_BYTES) {
+            return response;
+        }
+        Upload upload = begin(bytes);
+        return response.andThen(head -> upload.end(head.succeeded() ? head.result().statusCode() : 0));
+    }
+
+    synchronized Upload begin(int bytes) {
+        bytesUnderWay += bytes;
+        return new Upload(bytes, bytesUnderWay);
+    }
+
+    /** One request on its way. */
+    final class Upload {
+        private final long sentNanos = nanoTime.getAsLong();
+        private final int bytes;
+        private final long withThoseBefore;
+
+        private Upload(int bytes, long withThoseBefore) {
+            this.bytes = bytes;
+            this.withThoseBefore = withThoseBefore;
+        }
+
+        /** @param status 0 if no response came, which says more about the node than about the line */
+        void end(int status) {
+            long tookMillis = Math.max(1, NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos));
+            double rate = (double) withThoseBefore / tookMillis / TOLERANCE;
+            synchronized (Uploads.this) {
+                bytesUnderWay -= bytes;
+                if (status == 200) {
+                    bytesPerMilli = largestMeasured == 0 ? rate : Math.min(rate, 2 * bytesPerMilli);
+                    largestMeasured = Math.max(largestMeasured, bytes);
+                } else if (status != 0) {
+                    // A refusal can come before the body was read, so it never shows that the line is fast.
+                    bytesPerMilli = Math.min(rate, bytesPerMilli);
+                }
+            }
+        }
+    }
+}
