@@ -121,7 +121,9 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
 
     @Override
     public long bytes() {
-        return pending.stream().mapToLong(item -> BatchItems.sizeWithId(item.request.request())).sum();
+        return pending.stream()
+                .mapToLong(item -> BatchItems.sizeWithId(item.request.request()))
+                .sum();
     }
 
     @Override

@@ -135,7 +135,7 @@ public final class Forwarder {
 
         private void send(String node) {
             long patienceMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(typicalNanos)
- + (request.value() == null ? 0 : request.value().bytes().length / MIN_BYTES_PER_MILLI);
+                    + (request.value() == null ? 0 : request.value().bytes().length / MIN_BYTES_PER_MILLI);
             WriteRequest attempt = own == null
                     ? request
                     : request.withOptions(request.options().and(own.nextAttempt(patienceMillis)));

@@ -207,7 +207,10 @@ class RunbookIT {
             patiently().untilAsserted(() -> assertThat(machine.log()).contains(REMEDY));
             patiently().until(() -> machine.api().ask("/metrics").text().contains("kvorum_voters_lost 1"));
         }
-        run("kvorum cluster status   # prints Acknowledged writes may be lost");
+        for (String command : List.of(
+                "cluster status", "put another-lock held --if-absent", "add visits 1", "lock job --wait 0 -- true")) {
+            run("kvorum " + command + " 2>&1 || true   # prints Acknowledged writes may be lost");
+        }
     }
 
     private void loseDisks(int... numbers) {

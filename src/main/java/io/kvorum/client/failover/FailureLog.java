@@ -97,9 +97,12 @@ public final class FailureLog {
         if (unknown != null) {
             return unknown;
         }
-        return refusal != null && troubles.isEmpty()
-                ? Exceptions.afterSentWrite(refusal)
-                : Exceptions.unknownOutcome(Failure.ofSentWrite(all).from(requestId));
+        if (refusal != null && troubles.isEmpty()) {
+            return Exceptions.afterSentWrite(refusal);
+        }
+        // A node that takes long to refuse always has an attempt open at the deadline, and only its refusals say why.
+        String why = refusal == null ? all : all + ". Another attempt was rejected: " + refusal.detail();
+        return Exceptions.unknownOutcome(Failure.ofSentWrite(why).from(requestId));
     }
 
     private String advice() {

@@ -40,6 +40,7 @@ final class Download {
         long tookNanos = nowNanos - begunNanos;
         return nowNanos - lastNanos < MAX_GAP_NANOS
                 && (tookNanos < MIN_MEASURED_NANOS
-                        || (double) (length - bytes) * tookNanos <= (double) bytes * MILLISECONDS.toNanos(remainingMillis));
+                        || (double) (length - bytes) * tookNanos
+                                <= (double) bytes * MILLISECONDS.toNanos(remainingMillis));
     }
 }

@@ -326,8 +326,9 @@ public final class HttpExchange<T> {
         }
         if (attempt != lastSent) {
             attempt.held = answer;
-            if (answer.status() >= 500 && answer.failure(payload.isWrite()) instanceof UnavailableException) {
+            if (answer.status() >= 500 && answer.failure(payload.isWrite()) instanceof UnavailableException refusal) {
                 payload.earlierAttemptRefused();
+                log().add(refusal);
             }
             if (!acceptEarlier() && halted) {
                 giveUp();
@@ -546,7 +547,12 @@ public final class HttpExchange<T> {
         public Future<?> sendAlone() {
             try {
                 return new SingleRequest(
-                                transport, endpoint, payload, requestId, waitMillis == null ? null : heldMillis, begun -> download = begun)
+                                transport,
+                                endpoint,
+                                payload,
+                                requestId,
+                                waitMillis == null ? null : heldMillis,
+                                begun -> download = begun)
                         .send(nodeDeadline(), patienceMillis(), this::connected)
                         .onComplete(this::answered, this::failed);
             } catch (RuntimeException e) {

@@ -124,7 +124,9 @@ final class SharedBatch {
         }
         body.write(']');
         long sentNanos = HttpTransport.nanoTime();
-        return transport.uploads().follow(body.size(), request.send(Buffer.buffer(body.toByteArray())))
+        return transport
+                .uploads()
+                .follow(body.size(), request.send(Buffer.buffer(body.toByteArray())))
                 .andThen(head -> {
                     if (head.succeeded()) {
                         transport.heard(endpoint, head.result(), sentNanos);

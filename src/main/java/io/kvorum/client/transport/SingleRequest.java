@@ -21,7 +21,12 @@ import java.util.function.Function;
  * @param responding is given the progress of the response once that has begun
  */
 record SingleRequest(
-        HttpTransport transport, Endpoint endpoint, Payload<?> payload, String requestId, Long waitMillis, Consumer<Download> responding) {
+        HttpTransport transport,
+        Endpoint endpoint,
+        Payload<?> payload,
+        String requestId,
+        Long waitMillis,
+        Consumer<Download> responding) {
     /**
      * Sends the request and reads its whole answer. Throws when the client is closed or the request cannot be built.
      *

@@ -40,7 +40,8 @@ final class Uploads {
         }
         synchronized (this) {
             long unmeasured = Math.max(0, own - MAX_EXTRAPOLATION * largestMeasured);
-            return (long) (unmeasured / UNMEASURED_BYTES_PER_MILLI + (own - unmeasured + bytesUnderWay) / bytesPerMilli);
+            return (long)
+                    (unmeasured / UNMEASURED_BYTES_PER_MILLI + (own - unmeasured + bytesUnderWay) / bytesPerMilli);
         }
     }
 
@@ -50,7 +51,8 @@ final class Uploads {
             return response;
         }
         Upload upload = begin(bytes);
-        return response.andThen(head -> upload.end(head.succeeded() ? head.result().statusCode() : 0));
+        return response.andThen(
+                head -> upload.end(head.succeeded() ? head.result().statusCode() : 0));
     }
 
     synchronized Upload begin(int bytes) {

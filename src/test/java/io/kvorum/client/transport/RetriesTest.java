@@ -279,8 +279,9 @@ class RetriesTest {
     @Test
     void a_lost_batch_is_repeated_without_the_item_that_a_later_write_has_overtaken() {
         Future<List<BatchOutcome>> batch = withoutResponse(
-                () -> client.batch(
-                        List.of(BatchRequest.put("k", Value.text(LARGE), KEEP), BatchRequest.add("other", 1, AddOptions.DEFAULT))),
+                () -> client.batch(List.of(
+                        BatchRequest.put("k", Value.text(LARGE), KEEP),
+                        BatchRequest.add("other", 1, AddOptions.DEFAULT))),
                 call -> call.answerItems(item -> call.result()));
         await(client.batch(List.of(BatchRequest.add("k", 1, AddOptions.DEFAULT))));
         sent.get(0).request.connection().close();
@@ -319,7 +320,10 @@ class RetriesTest {
 
         assertThat(sent).hasSize(1);
         if (!kind.equals("conditional")) {
-            Window window = Window.parse(batch ? sent.get(0).items().get(0).getString("window") : sent.get(0).field("window"));
+            Window window = Window.parse(
+                    batch
+                            ? sent.get(0).items().get(0).getString("window")
+                            : sent.get(0).field("window"));
             assertThat(window.to().millis() - window.from().millis()).isGreaterThan(5_000);
         }
     }
