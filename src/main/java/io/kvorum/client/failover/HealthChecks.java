@@ -49,6 +49,11 @@ public final class HealthChecks {
         boolean isHealthy() {
             return status < 500 && sickness == null;
         }
+
+        /** Whether the endpoint reacted as a proxy does whose node is gone. */
+        public boolean foundNoNode() {
+            return status == 0 || status >= 500;
+        }
     }
 
     /** Asks one endpoint, and records its response and round trip in {@link Endpoints}. */

@@ -12,6 +12,7 @@ import io.kvorum.client.connection.Handshakes;
 import io.kvorum.client.failover.EndpointStats;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.FailureLog;
+import io.kvorum.client.failover.HealthChecks.Report;
 import io.kvorum.client.failover.Setback;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
@@ -524,10 +525,22 @@ public final class HttpExchange<T> {
 
         void begin() {
             if (endpoints.isSilent(endpoint) || (payload.wantsIds() && transport.lacksTime(endpoint))) {
-                transport.hear(endpoint).onComplete(heard -> connect(), this::failed);
+                transport.hear(endpoint).onComplete(this::probed, this::failed);
             } else {
                 connect();
             }
+        }
+
+        /** The proxy's error would leave a write in doubt. Without a better endpoint it is sent anyway: the proxy may only block probes. */
+        private void probed(Report report) {
+            if (open && report.foundNoNode()) {
+                endpoints.failed(endpoint, sinceNanos);
+                if (routing.untried() > 0 && endpoints.isBetter(routing.target(), endpoint)) {
+                    skip("The health check of " + endpoint + " reached no node");
+                    return;
+                }
+            }
+            connect();
         }
 
         private void connect() {

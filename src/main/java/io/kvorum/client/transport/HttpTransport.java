@@ -9,6 +9,7 @@ import io.kvorum.client.connection.Handshakes;
 import io.kvorum.client.connection.OldAddressCheck;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.HealthChecks;
+import io.kvorum.client.failover.HealthChecks.Report;
 import io.kvorum.client.failover.KeyRouting;
 import io.kvorum.client.failover.RetryBudget;
 import io.kvorum.client.http.HttpCall;
@@ -422,9 +423,9 @@ public final class HttpTransport {
 
     /**
      * Asks an endpoint for its health. The port of a frozen node takes connections and nothing answers: a write would be lost in
-     * it, with an unknown outcome. Any answer will do, for not every proxy lets the question pass.
+     * it, with an unknown outcome. Any answer succeeds, for not every proxy lets the question pass.
      */
-    Future<?> hear(Endpoint endpoint) {
+    Future<Report> hear(Endpoint endpoint) {
         return probe.shared(
                 connector::request,
                 endpoint,

@@ -311,6 +311,19 @@ class HttpFailoverTest {
     }
 
     @Test
+    void a_first_write_passes_over_a_proxy_whose_health_check_finds_no_node() {
+        for (Consumer<HttpServerRequest> proxy : List.of(
+                gateway(502), gateway(503), request -> request.connection().close())) {
+            KvClient fresh = KvClient.http(vertx, KvClientOptions.of(first.endpoint(), second.endpoint()));
+            first.override(proxy);
+            first.healthAnswers(proxy);
+            await(fresh.put("k", "v"));
+            await(fresh.close());
+        }
+        assertThat(first.requests()).isEmpty();
+    }
+
+    @Test
     void an_upload_that_was_too_slow_may_be_repeated_and_is_not_by_itself() {
         first.failWith(FailureCode.REQUEST_TIMEOUT);
         UnavailableException slow = failure(client.put("k", "v"), UnavailableException.class);
