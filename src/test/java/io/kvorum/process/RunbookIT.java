@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import io.vertx.core.json.JsonObject;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Recovers three real nodes with the commands of operate/runbook.md, read from that page. */
 @Tag("long")
+@NeedsPosix
 class RunbookIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Pattern SYSTEMCTL = Pattern.compile("(?:ssh kv(\\d) )?systemctl (start|stop) kvorum");

@@ -22,7 +22,8 @@ final class Decryption {
 
     static void repeat(ConfigurableEnvironment environment) {
         if (HAS_SPRING_CLOUD) {
-            // Newer versions of Spring Cloud keep the earlier results, which would hide every later change of those values.
+            // Newer versions of Spring Cloud keep the earlier results, which would hide every later change of those
+            // values.
             environment.getPropertySources().remove(SOURCE);
             new DecryptEnvironmentPostProcessor().postProcessEnvironment(environment, null);
         }
