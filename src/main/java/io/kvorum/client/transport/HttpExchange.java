@@ -182,6 +182,10 @@ public final class HttpExchange<T> {
 
     /** Whether the client's other writes allow an attempt now. If not, the call ends, or asks again by this step. */
     private boolean takesTurn(Runnable again) {
+        if (hasNoTimeForRepeat()) {
+            after(timeoutMillis, this::deadlinePassed);
+            return false;
+        }
         Turn turn = payload.takeTurn(false);
         if (turn == Turn.WAIT) {
             after(Turn.POLL_MILLIS, again);
@@ -191,6 +195,11 @@ public final class HttpExchange<T> {
             giveUp(Turn.NOT_REPEATED);
         }
         return turn == Turn.GO;
+    }
+
+    /** A write whose window outlasts its deadline must take no turn, because later writes to its key would wait for nothing. */
+    private boolean hasNoTimeForRepeat() {
+        return payload.isInDoubt() && payload.delayMillis() >= remainingMillis();
     }
 
     private void beginWhenDue(Endpoint endpoint) {
@@ -247,7 +256,7 @@ public final class HttpExchange<T> {
 
     /** A write that has to leave its endpoint takes its turn even before its window has closed, so that no later write overtakes it. */
     private void hedge(Attempt attempt, Endpoint target, boolean isBetter) {
-        Turn turn = payload.canRepeat() ? payload.takeTurn(!isBetter) : Turn.WAIT;
+        Turn turn = payload.canRepeat() && !hasNoTimeForRepeat() ? payload.takeTurn(!isBetter) : Turn.WAIT;
         if (turn == Turn.REPLACED) {
             succeedWithoutResponse();
         } else if (turn == Turn.GO && routing.mayHedge() && routing.pay(attempt, target, Setback.SLOW)) {
@@ -597,9 +606,14 @@ public final class HttpExchange<T> {
             lastSent = this;
             countAsRival(1);
             long allowance = transport.uploads().allowanceMillis(bytes);
+            if (bytes < Uploads.MIN_BYTES) {
+                // The uploads ahead of a small request may be stuck at a sick node, and must leave it time for a
+                // repeat.
+                allowance = Math.min(allowance, timeoutMillis / 8);
+            }
             uploadMillis = Math.max(allowance, bytes / MAX_UNHEDGED_BYTES_PER_MILLI);
             long window = Math.min(stats.windowMillis() + payload.extraMillis(), timeoutMillis / 2);
-            // A window that closes during the upload costs a second upload, so this one may leave no time for a repeat.
+            // A window that closes during a large upload costs a second one, so that may leave no time for a repeat.
             return payload.beginAttempt(Math.max(window, Math.min(window + allowance, remainingMillis())));
         }
 

@@ -74,7 +74,8 @@ final class Uploads {
         /** @param status 0 if no response came, which says more about the node than about the line */
         void end(int status) {
             long tookMillis = Math.max(1, NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos));
-            double rate = (double) withThoseBefore / tookMillis / TOLERANCE;
+            // A node that pauses looks like a line that is far slower than any real one.
+            double rate = Math.max(UNMEASURED_BYTES_PER_MILLI, (double) withThoseBefore / tookMillis / TOLERANCE);
             synchronized (Uploads.this) {
                 bytesUnderWay -= bytes;
                 if (status == 200) {

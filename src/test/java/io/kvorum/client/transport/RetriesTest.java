@@ -52,6 +52,8 @@ class RetriesTest {
     /** Its window lasts about a minute before the client has measured its line, so it is not hedged during a test. */
     private static final String LARGE = "x".repeat(900_000);
 
+    private static final Duration SHORTER_THAN_LARGE = Duration.ofSeconds(50);
+
     /** A plain write with these options is never replaced, so it gives up without waiting for its window. */
     private static final PutOptions KEEP = PutOptions.DEFAULT.keepTtl();
 
@@ -326,6 +328,30 @@ class RetriesTest {
                             : sent.get(0).field("window"));
             assertThat(window.to().millis() - window.from().millis()).isGreaterThan(5_000);
         }
+    }
+
+    @Test
+    void a_small_write_behind_a_large_upload_keeps_time_for_a_repeat() {
+        client = KvClient.http(vertx, options.timeout(SHORTER_THAN_LARGE));
+        withoutResponse(() -> client.put("large", LARGE), Sent::succeed);
+
+        await(client.put("k", "v"));
+
+        Window window = Window.parse(sent.get(sent.size() - 1).field("window"));
+        assertThat(window.to().millis() - window.from().millis()).isLessThan(SHORTER_THAN_LARGE.toMillis() / 2);
+    }
+
+    @Test
+    void a_write_with_no_time_for_a_repeat_holds_up_no_later_write() {
+        client = KvClient.http(vertx, options.timeout(SHORTER_THAN_LARGE));
+        Future<PutResult> lost = withoutResponse(() -> client.put("k", LARGE), Sent::succeed);
+        await(sent.get(0).request.connection().close());
+        // These give the client the time to notice the loss.
+        IntStream.range(0, 10).forEach(i -> await(client.put("other", "v")));
+
+        await(client.put("k", "later"));
+
+        assertThat(lost.isComplete()).isFalse();
     }
 
     @Test

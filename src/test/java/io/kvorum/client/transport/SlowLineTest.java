@@ -43,6 +43,13 @@ class SlowLineTest {
     }
 
     @Test
+    void a_node_that_pauses_does_not_make_the_line_slower_than_an_unmeasured_one() {
+        upload(8_000, 2_000, 504);
+
+        assertThat(uploads.allowanceMillis(8_000)).isEqualTo(500);
+    }
+
+    @Test
     void requests_queue_behind_those_under_way_and_a_lost_one_teaches_nothing() {
         upload(FILE, 100, 200);
         Uploads.Upload lost = uploads.begin(FILE);
