@@ -224,7 +224,7 @@ public final class History {
 
     /** A node on old files has set this value of the key aside. */
     public synchronized void setAside(String key, String value) {
-        judge(() -> key(key).checkSetAside(value, Math.max(ends.w(), n / 2 + 1)));
+        judge(() -> key(key).checkSetAside(value, n / 2 + 1));
     }
 
     /** So many nodes lack data at once that nobody can tell a purged value from a lost one. What was purged by now may return. */

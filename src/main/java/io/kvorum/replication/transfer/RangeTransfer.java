@@ -348,8 +348,13 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                         Math.max(1, members.size() - Math.max(0, w() - 2)));
     }
 
+    /**
+     * Writes that so many replicas acknowledged must arrive. Where tombstones are purged, that includes all writes of a majority: a node
+     * on old files takes it for a sign of a purge if this one lacks such a write.
+     */
     private int w() {
-        return current.layout().quorumOr(configured).w();
+        QuorumSpec spec = current.layout().quorumOr(configured);
+        return settings.retention().isLimited() ? Math.min(spec.w(), spec.majority()) : spec.w();
     }
 
     private void received() {

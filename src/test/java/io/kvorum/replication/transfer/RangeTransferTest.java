@@ -201,6 +201,17 @@ class RangeTransferTest {
     }
 
     @Test
+    void a_rebuild_brings_the_writes_of_a_majority_although_w_is_higher() {
+        retention = new Retention(100_000, 1_000, 100, 0);
+        RangeTransfer transfer = transferOf(four, 3);
+        transfer.start(four, ring(four));
+
+        transfer.lost();
+
+        assertThat(events).containsExactly("started [node1, node2, node3] needed 3");
+    }
+
+    @Test
     void a_source_counts_only_once_its_purge_horizon_is_on_disk() {
         joining();
         end("node1");
