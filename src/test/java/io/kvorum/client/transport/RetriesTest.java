@@ -347,7 +347,7 @@ class RetriesTest {
         Future<PutResult> lost = withoutResponse(() -> client.put("k", LARGE), Sent::succeed);
         await(sent.get(0).request.connection().close());
         // These give the client the time to notice the loss.
-        IntStream.range(0, 10).forEach(i -> await(client.put("other", "v")));
+        IntStream.range(0, 10).forEach(i -> await(client.list(ListOptions.DEFAULT)));
 
         await(client.put("k", "later"));
 
