@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -65,6 +66,11 @@ public final class Lives {
     /** Whether any other node was ever heard of with these data. */
     public boolean knowAnybody() {
         return !known.isEmpty();
+    }
+
+    /** The ids of all other nodes that were ever heard of with these data. */
+    public Set<String> knownNodes() {
+        return known.keySet();
     }
 
     /** The next start with the same data. */

@@ -17,7 +17,7 @@ public record OldFilesStatus(boolean checking, long setAsideKeys, List<String> s
         setAsideFiles = setAsideFiles.stream().limit(MAX_FILES).toList();
     }
 
-    /** @param setAside the number of records by the path of their file */
+    /** Sums up the files, which {@code setAside} maps from their paths to their numbers of records. */
     public static OldFilesStatus of(boolean checking, SortedMap<String, Long> setAside) {
         return new OldFilesStatus(
                 checking, setAside.values().stream().mapToLong(Long::longValue).sum(), List.copyOf(setAside.keySet()));

@@ -295,6 +295,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
      * Tells the member at the address what this node knows, its own address above all. It learns what that one knows from the
      * answer.
      */
+    @Override
     public Future<Void> tell(String address) {
         return http.ask(PeerCalls.LEARN, membership.topology(), null, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)

@@ -98,6 +98,13 @@ final class RoomMutants {
                     .caughtByTest(
                             "replication.transfer.RangeTransferTest#nothing_is_purged_while_a_restart_would_ask_a_node_that_has_left",
                             "a disk must be full when a transfer ends"),
+            Mutant.of(
+                            "check-by-old-member-list",
+                            "A node that was alone when its files were copied asks nobody about them.")
+                    .in("replication/repair/Quarantine.java", "learnt.failed() && !isDone()", "false")
+                    .caughtByTest(
+                            ROLLBACK + "files_of_a_node_that_was_alone_are_checked_by_the_present_members",
+                            "the cluster must have grown from one node"),
             Mutant.of("old-values-destroyed", "Values from old files are dropped without being saved.")
                     .in("replication/repair/Quarantine.java", "if (!purged.isEmpty())", "if (false)")
                     .caughtByTest(

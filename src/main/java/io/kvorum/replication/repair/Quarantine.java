@@ -1,5 +1,6 @@
 package io.kvorum.replication.repair;
 
+import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Layout;
@@ -10,6 +11,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.repair.PurgeEvidence.Verdict;
 import io.kvorum.replication.repair.Witnesses.Role;
+import io.kvorum.ring.Ring;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
@@ -39,6 +41,10 @@ final class Quarantine implements PacedWalk.Visitor {
     private final PurgeStatuses statuses;
     private Scheduler.Cancellable retry = () -> {};
     private PacedWalk walk;
+    private boolean stopped;
+
+    /** The ring by which the walk began. */
+    private Ring ring;
 
     /** The horizon of the old files themselves. The range transfer that runs beside the check raises this node's. */
     private Future<PurgeHorizon> horizonOfFiles;
@@ -71,6 +77,11 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     void stop() {
+        stopped = true;
+        endWalk();
+    }
+
+    private void endWalk() {
         retry.cancel();
         if (walk != null) {
             walk.stop();
@@ -78,12 +89,46 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     private void begin() {
-        stop();
         horizonOfFiles();
-        keptInDoubt = 0;
         ports.listener().checkingOldFiles(Set.of());
-        walk = new PacedWalk(ports, host.storage()::walk, this);
-        walk.start();
+        walkOnceMembersAreKnown();
+    }
+
+    private void walkOnceMembersAreKnown() {
+        endWalk();
+        learnMembers().onComplete(learnt -> {
+            endWalk();
+            if (stopped) {
+                return;
+            }
+            if (learnt.failed() && !isDone()) {
+                retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
+                return;
+            }
+            ring = members.membership().ring();
+            keptInDoubt = 0;
+            walk = new PacedWalk(ports, host.storage()::walk, this);
+            walk.start();
+        });
+    }
+
+    /**
+     * The member list is as old as the files, and by it this node may be the only replica of its keys. A list that names nobody else is
+     * replaced when a member calls, and is known to be old if it lacks the node that has found the files out.
+     */
+    private Future<?> learnMembers() {
+        Topology topology = members.membership().topology();
+        List<Future<Void>> exchanges = topology.members().stream()
+                .filter(member -> !member.id().equals(settings.self()))
+                .map(member -> host.peers().tell(member.address()))
+                .toList();
+        if (!exchanges.isEmpty()) {
+            return Future.any(exchanges);
+        }
+        return members.incarnations().lives().knownNodes().stream()
+                        .allMatch(node -> topology.lastKnown(node).isPresent())
+                ? Future.succeededFuture()
+                : Future.failedFuture("The member list is out of date");
     }
 
     private Future<PurgeHorizon> horizonOfFiles() {
@@ -128,8 +173,9 @@ final class Quarantine implements PacedWalk.Visitor {
 
     @Override
     public void ended(boolean whole) {
-        if (!whole) {
-            retry = ports.scheduler().after(RETRY_MILLIS, this::begin);
+        if (!isDone()
+                && (!whole || !ring.members().equals(members.membership().ring().members()))) {
+            retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
             return;
         }
         ports.listener().checkedOldFiles(keptInDoubt);

@@ -54,6 +54,9 @@ public final class Repair implements Subsystem {
         /** Yields what {@link ReservedPurgeRequest} says. */
         Future<List<Boolean>> purge(Member member, ReservedPurgeRequest request);
 
+        /** Exchanges member lists with the node at the address; completes when this node knows all that the other does. */
+        Future<Void> tell(String address);
+
         /** Yields null while the member cannot tell. */
         Future<PurgeStatus> purgeStatus(Member member);
 

@@ -263,6 +263,36 @@ class RollbackSchedulesTest {
         requireSetAside();
     }
 
+    /** The node hears that its files are old at once, and the member list only later. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void files_of_a_node_that_was_alone_are_checked_by_the_present_members(boolean crashes) {
+        script = new RoomScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, 2, "{}");
+        script.write("used", "voucher", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE));
+        script.pass(1);
+        Map<String, byte[]> files = script.a.backup();
+        script.startAll();
+        script.within(60, "the growth", () -> script.copies("used").size() == 3);
+        script.delete("used");
+        script.within(90, "the purge", () -> script.isPurged("used"));
+        rollBack(script.a, files);
+
+        script.cluster.network().holdBy((from, call, send) -> call.path().equals("/internal/topology"));
+        script.a.start();
+        script.pass(5);
+        if (crashes) {
+            script.a.kill();
+            script.a.start();
+            script.pass(5);
+        }
+        script.cluster.network().holdBy((from, call, send) -> false);
+        script.startAll();
+        script.pass(15);
+
+        assertThat(script.copies("used")).isEmpty();
+        assertThat(setAside(script.a)).containsOnlyOnce("voucher");
+    }
+
     @Test
     void member_that_joined_while_the_node_was_down_cannot_vouch_for_its_files() {
         rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));

@@ -44,10 +44,15 @@ final class RoomScript {
 
     /** @param spare so many further machines may {@link #join} */
     RoomScript(EngineType engine, MemorySettings memory, int spare, String settings) {
+        this(engine, memory, 3, spare, settings);
+    }
+
+    /** @param founders so many of the first machines start at once */
+    RoomScript(EngineType engine, MemorySettings memory, int founders, int spare, String settings) {
         cluster = new SimCluster(
-                SimSettings.of(3, spare).purging(),
+                SimSettings.of(founders, spare).purging(),
                 new JsonObject(settings.replace('\'', '"')),
-                Collections.nCopies(3 + spare, SimBuild.TODAY),
+                Collections.nCopies(founders + spare, SimBuild.TODAY),
                 1,
                 Boolean.getBoolean("script.log") ? System.out::println : null);
         cluster.tune(
@@ -55,7 +60,7 @@ final class RoomScript {
         a = cluster.nodes().get(0);
         b = cluster.nodes().get(1);
         c = cluster.nodes().get(2);
-        startAll();
+        start(cluster.nodes().subList(0, founders).toArray(SimNode[]::new));
     }
 
     RoomScript(EngineType engine, String settings) {
