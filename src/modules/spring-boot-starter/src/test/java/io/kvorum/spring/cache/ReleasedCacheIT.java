@@ -29,8 +29,7 @@ class ReleasedCacheIT {
             List.of(1L, 2L),
             Set.of("b", "a"),
             Map.of("a", 1),
-            new Product("tea", 2),
-            new Tenant(1));
+            new Product("tea", 2));
 
     private static final Cache CACHE = new KvorumCacheManager(
                     KV, "dd0e708", CacheSerializer.java(List.of(), ReleasedCacheIT.class.getClassLoader()))
@@ -68,10 +67,20 @@ class ReleasedCacheIT {
     }
 
     @Test
-    void every_entry_is_a_hit() {
+    void every_entry_that_identifies_its_key_is_a_hit() {
         assertThat(KEYS)
                 .allSatisfy(key -> assertThat(CACHE.get(key, String.class)).isEqualTo("value " + KEYS.indexOf(key)));
         assertThat(CACHE.get("absent").get()).isNull();
+    }
+
+    /** The release compared only some fields of such a key, so an unequal one may have written the entry. */
+    @Test
+    void the_entry_of_an_object_is_a_miss_until_it_is_written_again() {
+        assertThat(CACHE.get(new Tenant(1))).isNull();
+
+        CACHE.put(new Tenant(1), "again");
+
+        assertThat(CACHE.get(new Tenant(1), String.class)).isEqualTo("again");
     }
 
     @Test
