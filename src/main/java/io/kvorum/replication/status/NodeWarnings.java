@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class NodeWarnings {
     private NodeWarnings() {}
 
-    /** @param statuses by id, of the nodes that answered */
+    /** The warnings that follow from the statuses of the nodes that answered, given by their ids. */
     public static List<String> of(Map<String, NodeStatus> statuses) {
         SortedMap<String, List<QuotaStatus>> quotas = new TreeMap<>();
         statuses.forEach((id, status) -> {

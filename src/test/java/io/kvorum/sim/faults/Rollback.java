@@ -45,7 +45,7 @@ public record Rollback(
         ALL
     }
 
-    /** @param downMillis how long the node stays down when its files are put back */
+    /** When one node's files are copied, and how long it stays down when they are put back. */
     public record Copy(int node, long atMillis, long downMillis) {}
 
     /** Every third seed has a rollback, so the extent goes by the third of the seed. */
@@ -81,7 +81,7 @@ public record Rollback(
     }
 
     private static long downMillis(Random random) {
-        return 300 + (random.nextBoolean() ? 0 : random.nextInt(12_000));
+        return 300L + (random.nextBoolean() ? 0 : random.nextInt(12_000));
     }
 
     /** Late, so that the new machines have seen few purges of their own or none. */
