@@ -66,6 +66,7 @@ class SlowLineTest {
     void a_response_is_on_time_while_it_moves_fast_enough_for_its_deadline() {
         Download download = new Download(FILE, 0);
         long second = MILLISECONDS.toNanos(1_000);
+        assertThat(download.fillsLine()).isFalse();
         download.arrived(FILE / 3, second);
 
         assertThat(download.fillsLine()).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.StorageMessages.Look;
 import io.kvorum.bus.StorageMessages.Merge;
 import io.kvorum.bus.StorageMessages.Purge;
+import io.kvorum.bus.StorageMessages.RaiseLevel;
 import io.kvorum.bus.StorageMessages.Remove;
 import io.kvorum.bus.StorageMessages.TakeSnapshot;
 import io.kvorum.config.KvorumConfig;
@@ -21,6 +22,7 @@ import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Versioned;
@@ -119,6 +121,8 @@ class OldRecordsTest {
 
     @Test
     void repeat_of_a_write_to_another_key_holds_no_purge_up() {
+        storage.handle(new RaiseLevel(Level.RETRYABLE_WRITES.number()));
+        settle();
         merge(Versions.first("deleted", "node2@1", longAgo, null));
         merge(Versions.first("busy", "node2@1", longAgo, "v"));
         settle();
