@@ -69,6 +69,7 @@ class JvmWarningsTest {
 
     @Test
     void a_heap_that_fills_the_container_is_reported() throws IOException {
+        assertThat(warnings("FILE -Xmx2g", 2048, Map.of())).isEmpty();
         assertThat(warnings("FILE -Xmx1g", 1024, Map.of()))
                 .singleElement()
                 .asString()
