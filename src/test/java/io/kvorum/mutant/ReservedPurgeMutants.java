@@ -29,6 +29,7 @@ final class ReservedPurgeMutants {
                             "A reserved key is purged although a member gave no answer.")
                     .in("replication/repair/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
                     .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::admits)", "false")
+                    .in("replication/repair/PurgePermit.java", "unverified.isEmpty()", "true")
                     .in("replication/repair/IncarnationAdvance.java", "members.incarnations().isKnownToAll()", "true")
                     .caughtByTest(
                             SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
