@@ -103,6 +103,9 @@ public final class HttpExchange<T> {
     /** Until when, counted from the start, refusals are retried; 0 before the first that may pass. */
     private long retryUntilMillis;
 
+    /** Whether the latest window was cut off at the deadline. The two run on different clocks, so comparing them cannot tell. */
+    private boolean windowEndsAtDeadline;
+
     private boolean halted;
     private boolean done;
 
@@ -199,7 +202,7 @@ public final class HttpExchange<T> {
 
     /** A write whose window outlasts its deadline must take no turn, because later writes to its key would wait for nothing. */
     private boolean hasNoTimeForRepeat() {
-        return payload.isInDoubt() && payload.delayMillis() >= remainingMillis();
+        return payload.isInDoubt() && payload.delayMillis() >= (windowEndsAtDeadline ? 1 : remainingMillis());
     }
 
     private void beginWhenDue(Endpoint endpoint) {
@@ -614,7 +617,9 @@ public final class HttpExchange<T> {
             uploadMillis = Math.max(allowance, bytes / MAX_UNHEDGED_BYTES_PER_MILLI);
             long window = Math.min(stats.windowMillis() + payload.extraMillis(), timeoutMillis / 2);
             // A window that closes during a large upload costs a second one, so that may leave no time for a repeat.
-            return payload.beginAttempt(Math.max(window, Math.min(window + allowance, remainingMillis())));
+            long remaining = remainingMillis();
+            windowEndsAtDeadline = window + allowance >= remaining;
+            return payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)));
         }
 
         void countAsRival(int change) {
