@@ -15,7 +15,7 @@ import java.util.Objects;
  */
 public final class ReadTally {
     private final String key;
-    private final Ballot ballot;
+    private final ReplicaResponses responses;
     private final ConflictPolicy policy;
 
     /** What each replica holds, by its place in the preference list; null where it holds nothing or did not answer. */
@@ -39,9 +39,9 @@ public final class ReadTally {
 
     public ReadTally(String key, Quorum quorum, ConflictPolicy policy) {
         this.key = Objects.requireNonNull(key, "key");
-        this.ballot = new Ballot(quorum);
+        this.responses = new ReplicaResponses(quorum);
         this.policy = Objects.requireNonNull(policy, "policy");
-        this.held = new Record[ballot.replicas().size()];
+        this.held = new Record[responses.replicas().size()];
     }
 
     /** This replica answered with what it holds; null when it never heard of the key. */
@@ -50,7 +50,7 @@ public final class ReadTally {
                 recordOrNull == null || recordOrNull.key().equals(key),
                 "a record of the tally's key",
                 () -> recordOrNull + " for " + key);
-        int index = ballot.succeed(node);
+        int index = responses.succeed(node);
         if (index >= 0) {
             held[index] = recordOrNull == null || recordOrNull.versioned().isEmpty() ? null : recordOrNull;
             answers++;
@@ -61,37 +61,37 @@ public final class ReadTally {
 
     /** This replica refused, failed, or will not be heard of in time. */
     public void failed(String node) {
-        ballot.fail(node);
+        responses.fail(node);
     }
 
     /** Where the read stands now. */
     public Verdict verdict() {
-        return ballot.verdict();
+        return responses.verdict();
     }
 
     /** All replicas, in preference order. */
     public List<String> replicas() {
-        return ballot.replicas();
+        return responses.replicas();
     }
 
     /** Answers needed. */
     public int required() {
-        return ballot.required();
+        return responses.required();
     }
 
     /** The replicas that answered, in preference order. */
     public List<String> answeredBy() {
-        return ballot.in(Ballot.State.SUCCEEDED);
+        return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The replicas that failed and did not answer since, in preference order. */
     public List<String> failedNodes() {
-        return ballot.in(Ballot.State.FAILED);
+        return responses.in(ReplicaResponses.State.FAILED);
     }
 
     /** The replicas not heard of yet, in preference order. */
     public List<String> pending() {
-        return ballot.in(Ballot.State.PENDING);
+        return responses.in(ReplicaResponses.State.PENDING);
     }
 
     /** The join of all answers; empty when nobody who answered knows the key. Legal once one replica answered. */
@@ -141,7 +141,7 @@ public final class ReadTally {
         }
         Versioned state = merged();
         for (int i = 0; i < held.length; i++) {
-            if (ballot.hasSucceeded(i) && !holds(i, state)) {
+            if (responses.hasSucceeded(i) && !holds(i, state)) {
                 return true;
             }
         }
@@ -159,7 +159,7 @@ public final class ReadTally {
         List<String> stale = new ArrayList<>();
         List<String> holders = new ArrayList<>();
         for (String node : answeredBy()) {
-            boolean same = holds(ballot.replicas().indexOf(node), merged);
+            boolean same = holds(responses.replicas().indexOf(node), merged);
             (same ? holders : stale).add(node);
         }
         return new RepairPlan(target, stale, holders);

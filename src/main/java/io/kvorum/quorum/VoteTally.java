@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /** The votes of a key's replicas on one {@link Step}, one of each, and what follows from them. Not thread-safe. */
 public final class VoteTally {
     private final Quorum quorum;
-    private final Ballot ballot;
+    private final ReplicaResponses responses;
     private final long believedMillis;
     private final Map<String, HybridTimestamp> farAhead = new LinkedHashMap<>(0);
     private final Map<String, KvorumException> failures = new LinkedHashMap<>(0);
@@ -30,14 +30,14 @@ public final class VoteTally {
      */
     public VoteTally(Quorum quorum, long wallMillis, long maxSkewMillis) {
         this.quorum = quorum;
-        this.ballot = new Ballot(quorum);
+        this.responses = new ReplicaResponses(quorum);
         this.nowMillis = wallMillis;
         this.believedMillis = wallMillis + maxSkewMillis;
     }
 
     public void count(String node, Vote vote) {
         if (vote.isYes()) {
-            ballot.succeed(node);
+            responses.succeed(node);
             promiseFloorMillis = Math.max(promiseFloorMillis, vote.floorMillis());
             add(vote.held() == null ? Versioned.empty() : vote.held().versioned());
             if (vote.clockMillis() <= believedMillis) {
@@ -45,7 +45,7 @@ public final class VoteTally {
             }
             return;
         }
-        ballot.fail(node);
+        responses.fail(node);
         if (vote.failure() != null) {
             failures.put(node, vote.failure());
         } else if (vote.later().millis() > believedMillis) {
@@ -70,16 +70,16 @@ public final class VoteTally {
     }
 
     public Verdict verdict() {
-        return ballot.verdict();
+        return responses.verdict();
     }
 
     public int required() {
-        return ballot.required();
+        return responses.required();
     }
 
     /** The replicas that said yes, in preference order. */
     public List<String> agreed() {
-        return ballot.in(Ballot.State.SUCCEEDED);
+        return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The join of what they held; legal once one said yes. */

@@ -8,7 +8,7 @@ import java.util.List;
  * through such a late ack can an IMPOSSIBLE verdict become PENDING or MET again. Not thread-safe.
  */
 public final class WriteTally {
-    private final Ballot ballot;
+    private final ReplicaResponses responses;
 
     /**
      * @param replicas distinct node ids in preference order
@@ -19,46 +19,46 @@ public final class WriteTally {
     }
 
     public WriteTally(Quorum quorum) {
-        ballot = new Ballot(quorum);
+        responses = new ReplicaResponses(quorum);
     }
 
     /** This replica has the write on its disk. */
     public void acked(String node) {
-        ballot.succeed(node);
+        responses.succeed(node);
     }
 
     /** This replica refused, failed, or will not be heard of in time. */
     public void failed(String node) {
-        ballot.fail(node);
+        responses.fail(node);
     }
 
     /** Where the write stands now. */
     public Verdict verdict() {
-        return ballot.verdict();
+        return responses.verdict();
     }
 
     /** All replicas, in preference order. */
     public List<String> replicas() {
-        return ballot.replicas();
+        return responses.replicas();
     }
 
     /** Acks needed. */
     public int required() {
-        return ballot.required();
+        return responses.required();
     }
 
     /** The replicas that have the write, in preference order. */
     public List<String> ackedBy() {
-        return ballot.in(Ballot.State.SUCCEEDED);
+        return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The replicas that failed and did not ack since, in preference order. */
     public List<String> failedNodes() {
-        return ballot.in(Ballot.State.FAILED);
+        return responses.in(ReplicaResponses.State.FAILED);
     }
 
     /** The replicas not heard of yet, in preference order. */
     public List<String> pending() {
-        return ballot.in(Ballot.State.PENDING);
+        return responses.in(ReplicaResponses.State.PENDING);
     }
 }

@@ -54,7 +54,7 @@ final class QuorumMutants {
                     .in(WRITE, "            tally.failed(node);", "            tally.acked(node);")
                     .caughtBySeed(33, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("answers-count-twice", "One replica's answer counts as those of two.")
-                    .in("quorum/Ballot.java", "        succeeded++;", "        succeeded += 2;")
+                    .in("quorum/ReplicaResponses.java", "        succeeded++;", "        succeeded += 2;")
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("digests-not-compared", "A replica that holds anything says that it is what the asker holds.")
                     .in(

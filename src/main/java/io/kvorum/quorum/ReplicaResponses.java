@@ -9,7 +9,7 @@ import java.util.List;
  * Who said what, shared by both tallies. A replica succeeds at most once and for good; a failure only says that no
  * answer is expected any more, so a late success overrides it.
  */
-final class Ballot {
+final class ReplicaResponses {
     enum State {
         PENDING,
         SUCCEEDED,
@@ -22,7 +22,7 @@ final class Ballot {
     private int succeeded;
     private int failed;
 
-    Ballot(Quorum quorum) {
+    ReplicaResponses(Quorum quorum) {
         this.quorum = quorum;
         this.replicas = quorum.nodes();
         this.states = new State[replicas.size()];
