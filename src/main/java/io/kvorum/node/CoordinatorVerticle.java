@@ -15,7 +15,7 @@ import io.kvorum.node.meters.ClusterMeters;
 import io.kvorum.node.meters.ReplicationMeters;
 import io.kvorum.node.meters.TransferMeters;
 import io.kvorum.node.startup.Discovery;
-import io.kvorum.node.startup.QuorumWait;
+import io.kvorum.node.startup.PeerStartupWait;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StartingFiles;
 import io.kvorum.node.state.StoredState;
@@ -89,7 +89,7 @@ final class CoordinatorVerticle extends VerticleBase {
         ports = loop.ports();
         NodeBus bus = ports.bus();
         discovery = Discovery.of(config, stored, address, view, ports);
-        QuorumWait wait = new QuorumWait(discovery, () -> service, view, ports, shared.timers());
+        PeerStartupWait wait = new PeerStartupWait(discovery, () -> service, view, ports, shared.timers());
         requests = loop.serveRequests(wait.before(CoordinatorService::request));
         matters = bus.serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
                 .answer(question)));

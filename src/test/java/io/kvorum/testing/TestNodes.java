@@ -56,7 +56,7 @@ public final class TestNodes implements AutoCloseable {
     public TestNodes withDefaultTimers() {
         NodeTimers usual = NodeTimers.DEFAULT;
         // No warm-up: the compiler of this JVM works for all tests.
-        timers = new NodeTimers(usual.tickMillis(), usual.farewellMillis(), usual.quorumWaitMillis(), 0);
+        timers = new NodeTimers(usual.tickMillis(), usual.farewellMillis(), usual.peerStartupWaitMillis(), 0);
         return this;
     }
 

@@ -7,7 +7,7 @@ import io.kvorum.node.coordinator.ClusterReplicas;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.coordinator.FrontMessages;
 import io.kvorum.node.settings.NodeOptions;
-import io.kvorum.node.startup.QuorumWait;
+import io.kvorum.node.startup.PeerStartupWait;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.peer.FrontLinks;
 import io.kvorum.peer.PeerReplicas;
@@ -79,7 +79,7 @@ public final class FrontService {
 
     /** Answers what {@link CoordinatorService#request} answers. */
     public Future<?> request(Question<?> question) {
-        if (!QuorumWait.isNeedless(question, service, view)) {
+        if (!PeerStartupWait.isNeedless(question, service, view)) {
             return home.ask(question);
         }
         if (question instanceof CoordinatorMessages.Read read) {

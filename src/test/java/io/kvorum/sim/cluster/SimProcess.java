@@ -21,7 +21,7 @@ import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.startup.Discovery;
-import io.kvorum.node.startup.QuorumWait;
+import io.kvorum.node.startup.PeerStartupWait;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StartingFiles;
 import io.kvorum.node.state.StateDirectory;
@@ -172,7 +172,7 @@ public final class SimProcess {
                     stored = known;
                     fronts.forEach(front -> front.start(config));
                     discovery = Discovery.of(config, stored, address, view, ports);
-                    QuorumWait wait = new QuorumWait(discovery, () -> coordinator, view, ports, timers);
+                    PeerStartupWait wait = new PeerStartupWait(discovery, () -> coordinator, view, ports, timers);
                     ports.bus().serve(NodeBus.Part.REQUESTS, wait.before(CoordinatorService::request));
                     ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
                             .answer(question)));

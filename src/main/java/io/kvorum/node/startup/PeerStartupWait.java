@@ -25,7 +25,7 @@ import java.util.function.ToIntFunction;
  * last looked for its cluster. The request goes on as soon as enough of them answer, or a later try has failed too. Nothing of it has been
  * applied by then, and it keeps at least half of its time. Used on the coordinator's loop.
  */
-public final class QuorumWait {
+public final class PeerStartupWait {
     private final Discovery discovery;
     private final Supplier<CoordinatorService> service;
     private final NodeView view;
@@ -72,7 +72,7 @@ public final class QuorumWait {
     }
 
     /** @param service yields null until the node has found its cluster */
-    public QuorumWait(
+    public PeerStartupWait(
             Discovery discovery,
             Supplier<CoordinatorService> service,
             NodeView view,
@@ -82,7 +82,7 @@ public final class QuorumWait {
         this.service = service;
         this.view = view;
         this.ports = ports;
-        this.longestNanos = TimeUnit.MILLISECONDS.toNanos(timers.quorumWaitMillis());
+        this.longestNanos = TimeUnit.MILLISECONDS.toNanos(timers.peerStartupWaitMillis());
     }
 
     /** Whether the question can go on without a look at who may have started. Callable from any thread. */
