@@ -198,7 +198,8 @@ class ArchitectureTest {
                 + "|Paxos\\.proposer|Rounds\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
-                .haveNameMatching("io\\.kvorum\\.(node|peer)\\.([a-z]+\\.)?(Front|HomeLoop|HomeRounds|HttpVerticle).*")
+                .haveNameMatching(
+                        "io\\.kvorum\\.(node|peer)\\.([a-z]+\\.)?(Front|HomeLoop|HomeLoopPaxos|HttpVerticle).*")
                 .should()
                 .accessTargetWhere(callTo("state of the home loop", ofHomeLoop)
                         .and(DescribedPredicate.not(callTo("published for all threads", published))))

@@ -58,8 +58,8 @@ public record Caller(Kind kind, String name, Rights rights) {
         if (!rights.mayRead(key)
                 && (conflicts == ConflictPolicy.SIBLINGS
                         || WriteRequest.returnsValue(options)
-                        || WriteRequest.needsRounds(options))) {
-            String writes = WriteRequest.needsRounds(options)
+                        || WriteRequest.needsPaxos(options))) {
+            String writes = WriteRequest.needsPaxos(options)
                     ? "Conditional and atomic writes"
                     : conflicts == ConflictPolicy.SIBLINGS
                             ? "Writes that keep conflicting values (siblings)"

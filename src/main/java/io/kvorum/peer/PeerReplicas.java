@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.paxos.RoundPorts} says. */
+/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.paxos.PaxosPorts} says. */
 public final class PeerReplicas {
     private final Peers peers;
     private final Function<String, Optional<PeerLink>> links;

@@ -33,7 +33,7 @@ public final class Coordinator {
             ReplicationPorts ports,
             Supplier<Layout> layout,
             Hints hints,
-            Rounds rounds,
+            PaxosCoordinator rounds,
             LargeReads largeReads) {
         this(settings, ports, layout, hints, rounds, largeReads, new Forwarder(ports, () -> false, () -> 0));
     }
@@ -44,7 +44,7 @@ public final class Coordinator {
             ReplicationPorts ports,
             Supplier<Layout> layout,
             Hints hints,
-            Rounds rounds,
+            PaxosCoordinator rounds,
             LargeReads largeReads,
             Forwarder forwarder) {
         this.ports = ports;

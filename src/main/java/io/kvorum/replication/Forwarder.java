@@ -116,7 +116,7 @@ public final class Forwarder {
             long delayMillis = own == null ? 0 : own.delayMillis();
             boolean late = ports.isOver(request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(delayMillis));
             if (nodes.isEmpty() || late) {
-                giveUp(request.needsRounds() && last != null ? last : nobodyTookIt(late));
+                giveUp(request.needsPaxos() && last != null ? last : nobodyTookIt(late));
             } else if (delayMillis > 0) {
                 ports.scheduler().after(delayMillis, () -> guarded(this::next));
             } else {
@@ -175,7 +175,7 @@ public final class Forwarder {
                 case RESEND -> next();
                 case RETRY -> {
                     nodes.removeFirst();
-                    if (request.needsRounds() && ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
+                    if (request.needsPaxos() && ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
                         // The key's queue is too long, and rounds at another node would slow it further.
                         nodes.clear();
                     }

@@ -70,8 +70,8 @@ final class MovedReplicas {
         return answer.future().onComplete(ended -> deadline.cancel());
     }
 
-    /** See {@link WriteCoordination#leftToRounds}. */
-    boolean isLeftToRounds() {
+    /** See {@link WriteCoordination#leftToPaxos}. */
+    boolean isLeftToPaxos() {
         return reserved && request.repeated() == null;
     }
 

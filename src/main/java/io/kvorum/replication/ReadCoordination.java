@@ -153,7 +153,7 @@ final class ReadCoordination {
     /** A promise without its write does not count: the read repair has to spread it, which no look does for this node's own. */
     private boolean isWrittenByRound(Record recordOrNull) {
         Versioned state = recordOrNull == null ? Versioned.empty() : recordOrNull.versioned();
-        return settings.goesByRounds(state) && state.promised().equals(state.maxTimestamp());
+        return settings.needsPaxos(state) && state.promised().equals(state.maxTimestamp());
     }
 
     private void ask() {
@@ -307,7 +307,7 @@ final class ReadCoordination {
         // A read that need not meet the writes may go back anyway; it must work when fewer than W replicas are left.
         if (strict
                 && (settings.repair() == RepairMode.BLOCKING || observer != null)
-                && !settings.goesByRounds(met.versioned())
+                && !settings.needsPaxos(met.versioned())
                 && shared.repair().isWorthwhile(tally.mergedRecord())) {
             RepairPlan plan = tally.repairPlan();
 

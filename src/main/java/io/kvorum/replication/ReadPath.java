@@ -22,7 +22,7 @@ final class ReadPath {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
-    private final Rounds rounds;
+    private final PaxosCoordinator rounds;
     private final RequestChecks checks;
     private final ReadCoordination.Shared reads;
     private final ListCoordination.Shared lists;
@@ -31,7 +31,7 @@ final class ReadPath {
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
-            Rounds rounds,
+            PaxosCoordinator rounds,
             LargeReads largeReads) {
         this.settings = settings;
         this.ports = ports;
@@ -120,7 +120,7 @@ final class ReadPath {
                                 .compose(repaired -> readFromReplicas(request, heedsPromises, observer))
                         : Future.failedFuture(failure);
             }
-            if (heedsPromises && settings.goesByRounds(answer.versioned())) {
+            if (heedsPromises && settings.needsPaxos(answer.versioned())) {
                 return readReserved(request);
             }
             // The replicas that answered may be none any more, and newer writes have gone to others.

@@ -36,7 +36,7 @@ public record ReplicationSettings(
     }
 
     /** Whether only a round can tell what stands of a key in this state. Where siblings are kept, promises mean nothing. */
-    boolean goesByRounds(Versioned state) {
+    boolean needsPaxos(Versioned state) {
         return state.isReserved() && policy == ConflictPolicy.LWW;
     }
 }

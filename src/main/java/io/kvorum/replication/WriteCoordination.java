@@ -77,7 +77,7 @@ final class WriteCoordination {
      * The write as it was sent, if a replica refused it because the key is reserved and a round may complete it; else null. A change of
      * the end is never completed: it would bring back the value that it read.
      */
-    Sibling leftToRounds() {
+    Sibling leftToPaxos() {
         return reserved && request.repeated() == null
                 ? minted.record().versioned().last()
                 : null;

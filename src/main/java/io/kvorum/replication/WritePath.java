@@ -35,7 +35,7 @@ final class WritePath {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
-    private final Rounds rounds;
+    private final PaxosCoordinator rounds;
     private final RequestChecks checks;
     private final Hints hints;
     private final ReadPath reads;
@@ -48,7 +48,7 @@ final class WritePath {
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
-            Rounds rounds,
+            PaxosCoordinator rounds,
             Hints hints,
             ReadPath reads,
             Forwarder forwarder) {
@@ -104,7 +104,7 @@ final class WritePath {
                 asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
         PreferenceList replicas = new PreferenceList(quorum.replicas());
         checks.requireTime(request.deadlineNanos());
-        if (request.needsRounds() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
+        if (request.needsPaxos() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
             rounds.requirePossible();
             boolean forwards = !replicas.contains(settings.self())
                     && !request.forwarded()
@@ -121,7 +121,7 @@ final class WritePath {
         }
         if (request.changesEnd()) {
             return seen(request)
-                    .compose(seen -> settings.goesByRounds(seen.versioned())
+                    .compose(seen -> settings.needsPaxos(seen.versioned())
                             ? rounds.write(request, replicas)
                             : toReplicas(repeating(inWindow(request), seen), quorum, asOf));
         }
@@ -163,7 +163,7 @@ final class WritePath {
         });
     }
 
-    private Future<WriteAnswer> finishByRounds(WriteRequest request, Sibling sent) {
+    private Future<WriteAnswer> finishByPaxos(WriteRequest request, Sibling sent) {
         return PlainRepeat.isReplacedBy(request, sent)
                 ? rounds.write(request, layout.get().ring().replicas(request.key()))
                 : rounds.finish(request, sent);
@@ -220,9 +220,9 @@ final class WritePath {
             if (ReplicaFailures.isReserved(failure)) {
                 return rounds.write(request.asAsked(), replicas);
             }
-            Sibling sent = write.leftToRounds();
+            Sibling sent = write.leftToPaxos();
             if (sent != null) {
-                return finishByRounds(request, sent);
+                return finishByPaxos(request, sent);
             }
             return write.isMinted()
                             && ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
@@ -277,8 +277,8 @@ final class WritePath {
             if (failure == null) {
                 return onReplicasInForce(request, asOf, met);
             }
-            if (moved.isLeftToRounds()) {
-                return finishByRounds(request, written.versioned().last());
+            if (moved.isLeftToPaxos()) {
+                return finishByPaxos(request, written.versioned().last());
             }
             return checks.mayRetry(asOf, request.deadlineNanos())
                     ? sendAgain(request, written, List.of())

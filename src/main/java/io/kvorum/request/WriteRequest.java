@@ -178,12 +178,12 @@ public record WriteRequest(
     }
 
     /** Whether only a round can decide it. */
-    public boolean needsRounds() {
-        return needsRounds(options) || (options.says(RequestFields.ID) && !options.says(RequestFields.WINDOW));
+    public boolean needsPaxos() {
+        return needsPaxos(options) || (options.says(RequestFields.ID) && !options.says(RequestFields.WINDOW));
     }
 
     /** Whether a request with these options needs a round even without an id. Its answer tells what others wrote. */
-    public static boolean needsRounds(RequestOptions options) {
+    public static boolean needsPaxos(RequestOptions options) {
         return isConditional(options) || isAddOrTake(options);
     }
 

@@ -10,7 +10,7 @@ final class MoveMutants {
     private static final String READ_PATH = "replication/ReadPath.java";
     private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String LAYOUT = "replication/Layout.java";
-    private static final String ROUND = "replication/paxos/RoundCoordination.java";
+    private static final String ROUND = "replication/paxos/PaxosRound.java";
     private static final String COPY = "replication/transfer/MoveCopy.java";
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
     private static final String CALM = "sim.moves.MoveSchedulesTest#";

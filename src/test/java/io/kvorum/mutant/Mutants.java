@@ -14,7 +14,7 @@ final class Mutants {
                     RepairMutants.ALL,
                     RoomMutants.ALL,
                     TuningMutants.ALL,
-                    RoundMutants.ALL,
+                    PaxosMutants.ALL,
                     AddMutants.ALL,
                     RetryMutants.ALL,
                     ReservedPurgeMutants.ALL,

@@ -19,7 +19,7 @@ final class RetryMutants {
                     .caughtByTest(SCHEDULES + "twins_that_share_a_round_count_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
                     .in(
-                            "replication/paxos/RoundCoordination.java",
+                            "replication/paxos/PaxosRound.java",
                             "if (!proposal.hasReceipts() &&",
                             "if (proposal == null &&")
                     .caughtByTest(

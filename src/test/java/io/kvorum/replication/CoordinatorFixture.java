@@ -12,7 +12,7 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
 import io.kvorum.testing.ManualReplicas;
-import io.kvorum.testing.NoRounds;
+import io.kvorum.testing.NoPaxos;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.Rings;
@@ -52,7 +52,7 @@ public final class CoordinatorFixture {
                 new Redelivery(settings, ports, members::contains, new Backoff(100, 800, () -> 0), node -> {});
         Layout layout = Rings.layout(ring, spec);
         this.coordinator = new Coordinator(
-                settings, ports, () -> layout, redelivery, new NoRounds(), new LargeReads(settings.readBytes()));
+                settings, ports, () -> layout, redelivery, new NoPaxos(), new LargeReads(settings.readBytes()));
     }
 
     /** Three members and a key that node1, node2, node3 hold, in this order. */

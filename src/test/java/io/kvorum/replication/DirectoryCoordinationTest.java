@@ -10,7 +10,7 @@ import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
-import io.kvorum.testing.NoRounds;
+import io.kvorum.testing.NoPaxos;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
@@ -59,7 +59,7 @@ class DirectoryCoordinationTest {
                     new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
                     () -> new Layout(ring, Rings.USUAL),
                     null,
-                    new NoRounds(),
+                    new NoPaxos(),
                     new LargeReads(() -> Long.MAX_VALUE));
         }
 

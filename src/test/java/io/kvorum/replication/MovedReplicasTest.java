@@ -9,7 +9,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.ManualReplicas;
-import io.kvorum.testing.NoRounds;
+import io.kvorum.testing.NoPaxos;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.Rings;
@@ -55,7 +55,7 @@ class MovedReplicasTest {
                 ports,
                 () -> new Layout(ring, Rings.USUAL),
                 redelivery,
-                new NoRounds(),
+                new NoPaxos(),
                 new LargeReads(settings.readBytes()));
     }
 

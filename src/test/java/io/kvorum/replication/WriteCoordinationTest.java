@@ -15,7 +15,7 @@ import io.kvorum.request.Abandonment;
 import io.kvorum.request.Evidence;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
-import io.kvorum.testing.NoRounds;
+import io.kvorum.testing.NoPaxos;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import java.util.List;
@@ -269,7 +269,7 @@ class WriteCoordinationTest {
                     throw new IllegalStateException("no ring");
                 },
                 node.redelivery,
-                new NoRounds(),
+                new NoPaxos(),
                 new LargeReads(() -> Long.MAX_VALUE));
 
         assertThat(broken.write(node.request(null, DEADLINE, false)).cause()).hasMessage("no ring");

@@ -89,7 +89,7 @@ public final class SimulatedCluster {
         node.redelivery = new Redelivery(settings, ports, id -> node.starts == start, backoff, dropped -> {});
         Layout layout = Rings.layout(ring, spec);
         node.coordinator = new Coordinator(
-                settings, ports, () -> layout, node.redelivery, new NoRounds(), new LargeReads(settings.readBytes()));
+                settings, ports, () -> layout, node.redelivery, new NoPaxos(), new LargeReads(settings.readBytes()));
     }
 
     public VirtualTime time() {

@@ -245,7 +245,7 @@ public final class KeyRoutes {
                 exchange.waitMillis(deadline),
                 exchange.abandonment(target.timeoutMillis()),
                 exchange.waits());
-        return (WriteRequest.needsRounds(options)
+        return (WriteRequest.needsPaxos(options)
                         ? answer.andThen(done -> showStanding(exchange, done.cause()))
                         : answer)
                 .map(written -> written(exchange, target.operation(), options, written));

@@ -16,7 +16,7 @@ import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.Paxos;
-import io.kvorum.replication.paxos.RoundPorts;
+import io.kvorum.replication.paxos.PaxosPorts;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects rounds and voter lists to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
-final class ClusterVoters implements RoundPorts {
+final class ClusterVoters implements PaxosPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVoters.class);
 
     private final OwnStorage storage;

@@ -3,7 +3,7 @@ package io.kvorum.node.coordinator;
 import io.kvorum.bus.Question.AboutNode;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
-import io.kvorum.replication.Rounds;
+import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.replication.repair.Repair;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
@@ -16,16 +16,16 @@ import io.kvorum.version.Sibling;
 public final class FrontMessages {
     private FrontMessages() {}
 
-    /** See {@link Rounds#write}. */
-    public record WriteByRound(WriteRequest request, PreferenceList replicas) implements AboutNode<WriteAnswer> {}
+    /** See {@link PaxosCoordinator#write}. */
+    public record PaxosWrite(WriteRequest request, PreferenceList replicas) implements AboutNode<WriteAnswer> {}
 
-    /** See {@link Rounds#finish}. */
-    public record FinishByRound(WriteRequest request, Sibling sent) implements AboutNode<WriteAnswer> {}
+    /** See {@link PaxosCoordinator#finish}. */
+    public record PaxosFinish(WriteRequest request, Sibling sent) implements AboutNode<WriteAnswer> {}
 
-    /** See {@link Rounds#read}. */
-    public record ReadByRound(String key, long deadlineNanos) implements AboutNode<ReadAnswer> {}
+    /** See {@link PaxosCoordinator#read}. */
+    public record PaxosRead(String key, long deadlineNanos) implements AboutNode<ReadAnswer> {}
 
-    /** See {@link Rounds#readReserved}. */
+    /** See {@link PaxosCoordinator#readReserved}. */
     public record ReadReserved(String key, long deadlineNanos) implements AboutNode<ReadAnswer> {}
 
     /** A replica has refused a copy of the key because of a promise. See {@link Repair#settle}. */

@@ -2,16 +2,16 @@ package io.kvorum.node.coordinator;
 
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.peer.Peers;
-import io.kvorum.replication.Rounds;
+import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.replication.repair.Repair;
 import io.vertx.core.Future;
 
 /** Answers {@link FrontMessages}. Used on the home loop. */
-record HomeService(Rounds rounds, Repair repair, Peers peers, OwnStorage storage) {
+record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStorage storage) {
     void addTo(HandlerTable matters) {
-        matters.on(FrontMessages.WriteByRound.class, write -> rounds.write(write.request(), write.replicas()))
-                .on(FrontMessages.FinishByRound.class, write -> rounds.finish(write.request(), write.sent()))
-                .on(FrontMessages.ReadByRound.class, read -> rounds.read(read.key(), read.deadlineNanos()))
+        matters.on(FrontMessages.PaxosWrite.class, write -> rounds.write(write.request(), write.replicas()))
+                .on(FrontMessages.PaxosFinish.class, write -> rounds.finish(write.request(), write.sent()))
+                .on(FrontMessages.PaxosRead.class, read -> rounds.read(read.key(), read.deadlineNanos()))
                 .on(FrontMessages.ReadReserved.class, read -> rounds.readReserved(read.key(), read.deadlineNanos()))
                 .on(FrontMessages.Settle.class, settle -> repair.settle(settle.key())
                         .mapEmpty())

@@ -72,7 +72,7 @@ public final class FrontService {
                 replication,
                 view::layout,
                 hints,
-                new HomeRounds(service.paxos().proposer(), home),
+                new HomeLoopPaxos(service.paxos().proposer(), home),
                 new LargeReads(settings.readBytes()),
                 NodeOptions.forwarder(config, service.members().levels(), replication, ports.entropy()));
     }
@@ -98,7 +98,7 @@ public final class FrontService {
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
         WriteRequest request = write.request();
-        boolean isPlain = !request.needsRounds()
+        boolean isPlain = !request.needsPaxos()
                 && needsNoWait(request.level())
                 && service.members().startup().isOver();
         return isPlain ? coordinator.write(request) : home.ask(write);

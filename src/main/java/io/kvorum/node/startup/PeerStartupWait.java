@@ -40,7 +40,7 @@ public final class PeerStartupWait {
                 WriteRequest request = write.request();
                 return ofKey(
                         request.key(),
-                        request.needsRounds() ? QuorumSpec::majority : Layout.required(request.w(), QuorumSpec::w),
+                        request.needsPaxos() ? QuorumSpec::majority : Layout.required(request.w(), QuorumSpec::w),
                         request.deadlineNanos());
             }
             if (question instanceof CoordinatorMessages.Read read) {

@@ -22,7 +22,7 @@ final class Judge {
     private final Findings findings;
     private final long nowMillis;
     private final Excerpt merged;
-    private final boolean goesByRounds;
+    private final boolean needsPaxos;
 
     Judge(String key, Layout layout, ConflictPolicy policy, Findings findings, long nowMillis) {
         this.key = key;
@@ -30,7 +30,7 @@ final class Judge {
         this.findings = findings;
         this.nowMillis = nowMillis;
         merged = findings.held().values().stream().reduce(Excerpt.NOTHING, (one, other) -> one.merge(other, policy));
-        goesByRounds = merged.state().isReserved() && policy == ConflictPolicy.LWW;
+        needsPaxos = merged.state().isReserved() && policy == ConflictPolicy.LWW;
     }
 
     Explanation explanation() {
@@ -86,7 +86,7 @@ final class Judge {
     }
 
     private Read read() {
-        Quorum quorum = layout.quorum(key, spec -> goesByRounds ? Math.max(spec.r(), spec.majority()) : spec.r());
+        Quorum quorum = layout.quorum(key, spec -> needsPaxos ? Math.max(spec.r(), spec.majority()) : spec.r());
         if (!quorum.isMetBy(findings.held()::containsKey)) {
             return new Read(Outcome.UNAVAILABLE, false);
         }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * long as the most patient of them waits.
  */
 final class BatchRounds {
-    private final RoundCoordination.Shared shared;
+    private final PaxosRound.Shared shared;
     private final ReplicationPorts ports;
     private final BorrowedTurns turns;
     private final Memory memory;
@@ -50,7 +50,7 @@ final class BatchRounds {
         }
     }
 
-    BatchRounds(RoundCoordination.Shared shared, BorrowedTurns turns, Memory memory) {
+    BatchRounds(PaxosRound.Shared shared, BorrowedTurns turns, Memory memory) {
         this.turns = turns;
         this.shared = shared;
         this.ports = shared.ports();

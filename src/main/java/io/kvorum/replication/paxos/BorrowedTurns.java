@@ -38,7 +38,7 @@ final class BorrowedTurns {
     /** A key that had a round so lately will probably have another one now. */
     static final long BUSY_MILLIS = 100;
 
-    private final RoundCoordination.Shared shared;
+    private final PaxosRound.Shared shared;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
     private final Silence silence;
@@ -55,7 +55,7 @@ final class BorrowedTurns {
     record Write(
             String key, Change proposal, QuorumLevel w, long deadlineNanos, HybridTimestamp above, boolean forwarded) {}
 
-    BorrowedTurns(RoundCoordination.Shared shared, Supplier<Layout> layout, Silence silence) {
+    BorrowedTurns(PaxosRound.Shared shared, Supplier<Layout> layout, Silence silence) {
         this.shared = shared;
         this.ports = shared.ports();
         this.layout = layout;
@@ -222,7 +222,7 @@ final class BorrowedTurns {
         return rounds.andThen(ended -> inUse.remove(write.key()));
     }
 
-    private RoundCoordination rounds(Write write) {
-        return new RoundCoordination(write.key(), write.proposal(), write.w(), write.deadlineNanos(), shared);
+    private PaxosRound rounds(Write write) {
+        return new PaxosRound(write.key(), write.proposal(), write.w(), write.deadlineNanos(), shared);
     }
 }

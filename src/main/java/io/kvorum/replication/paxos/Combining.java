@@ -38,7 +38,7 @@ final class Combining {
     private final String self;
     private final int leastBusyKeys;
     private final ReplicationPorts ports;
-    private final RoundPorts rounds;
+    private final PaxosPorts rounds;
     private final KeyQueues queues;
 
     /** The nodes that have accepted a write, and failed no step since. */
@@ -56,7 +56,7 @@ final class Combining {
     /** Whether this node's last such vote was about as fast. */
     private boolean keepsUp = true;
 
-    Combining(ReplicationSettings settings, ReplicationPorts ports, RoundPorts rounds, KeyQueues queues) {
+    Combining(ReplicationSettings settings, ReplicationPorts ports, PaxosPorts rounds, KeyQueues queues) {
         this.self = settings.self();
         this.leastBusyKeys = settings.busy().writes();
         this.ports = ports;

@@ -42,7 +42,7 @@ public final class Paxos implements Subsystem, TopologyListener {
             VoterWatch.Host host,
             VoterState stored,
             ReplicationPorts ports,
-            RoundPorts rounds,
+            PaxosPorts rounds,
             Supplier<Layout> layout,
             Hints hints,
             LargeReads largeReads) {
@@ -58,7 +58,7 @@ public final class Paxos implements Subsystem, TopologyListener {
                 new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
         Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, host.entropy());
         Combining combining = new Combining(settings, ports, rounds, queues);
-        RoundCoordination.Shared shared = new RoundCoordination.Shared(
+        PaxosRound.Shared shared = new PaxosRound.Shared(
                 settings, ports, rounds, members, gate, acceptor, queues, combining, hints, time, pauses);
         borrowed = new BorrowedTurns(shared, layout, silence);
         proposer = new Proposer(shared, layout, largeReads, silence, borrowed);

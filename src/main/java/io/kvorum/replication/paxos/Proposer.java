@@ -8,11 +8,11 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Rounds;
 import io.kvorum.replication.Silence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestFields;
@@ -35,10 +35,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
-public final class Proposer implements Rounds {
+public final class Proposer implements PaxosCoordinator {
     private static final int WAY_BACK_SHARE = 8;
 
-    private final RoundCoordination.Shared shared;
+    private final PaxosRound.Shared shared;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
@@ -55,7 +55,7 @@ public final class Proposer implements Rounds {
     private final Set<String> crowded = new HashSet<>();
 
     Proposer(
-            RoundCoordination.Shared shared,
+            PaxosRound.Shared shared,
             Supplier<Layout> layout,
             LargeReads largeReads,
             Silence silence,
@@ -224,7 +224,7 @@ public final class Proposer implements Rounds {
     @Override
     public Future<ReadAnswer> read(String key, long deadlineNanos) {
         Future<ReadAnswer> answer =
-                linearizableReads.read(key, deadlineNanos, () -> readOnce(key, RoundCoordination::look, deadlineNanos));
+                linearizableReads.read(key, deadlineNanos, () -> readOnce(key, PaxosRound::look, deadlineNanos));
         return shared.voters().explaining(key, answer);
     }
 
@@ -233,8 +233,8 @@ public final class Proposer implements Rounds {
         if (reservedReads.isBusy(key) && crowded.add(key)) {
             ports.scheduler().after(BorrowedTurns.BUSY_MILLIS, () -> crowded.remove(key));
         }
-        Future<ReadAnswer> answer = reservedReads.read(
-                key, deadlineNanos, () -> readOnce(key, RoundCoordination::lookAndRepair, deadlineNanos));
+        Future<ReadAnswer> answer =
+                reservedReads.read(key, deadlineNanos, () -> readOnce(key, PaxosRound::lookAndRepair, deadlineNanos));
         return shared.voters().explaining(key, answer);
     }
 
@@ -247,8 +247,7 @@ public final class Proposer implements Rounds {
      * Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
      * then queues behind it.
      */
-    private Future<ReadAnswer> readOnce(
-            String key, Function<RoundCoordination, Future<ReadAnswer>> look, long deadlineNanos) {
+    private Future<ReadAnswer> readOnce(String key, Function<PaxosRound, Future<ReadAnswer>> look, long deadlineNanos) {
         String home = home(key);
         return withMemory(
                         key,
@@ -303,8 +302,8 @@ public final class Proposer implements Rounds {
         return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, false));
     }
 
-    private RoundCoordination reading(String key, long deadlineNanos) {
-        return new RoundCoordination(key, Proposal.unchanged(), QuorumLevel.QUORUM, deadlineNanos, shared);
+    private PaxosRound reading(String key, long deadlineNanos) {
+        return new PaxosRound(key, Proposal.unchanged(), QuorumLevel.QUORUM, deadlineNanos, shared);
     }
 
     private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {

@@ -5,7 +5,7 @@
  *   <li>A request waits for the turn of its key at the first replica that answers ({@code Proposer}, {@code KeyQueues}). Other
  *       replicas borrow the turn ({@code BorrowedTurns}, {@code LentTurns}), and other nodes forward the request ({@code Homes}).
  *   <li>If it changes nothing and a majority holds the same settled record, it ends without a round.
- *   <li>Prepare: a majority of the key's voters promises a timestamp and tells what it holds ({@code RoundCoordination}, {@code
+ *   <li>Prepare: a majority of the key's voters promises a timestamp and tells what it holds ({@code PaxosRound}, {@code
  *       LocalAcceptor}).
  *   <li>Accept: the proposer checks the condition against the latest record ({@code Change}), and writes with that timestamp. A
  *       round that fails is followed by another one, until the deadline.

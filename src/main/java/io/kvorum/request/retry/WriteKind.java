@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public record WriteKind(boolean plain, boolean overwrites, String w) {
     public static WriteKind of(WriteRequest request) {
-        boolean plain = !request.needsRounds();
+        boolean plain = !request.needsPaxos();
         return new WriteKind(plain, plain && !request.dependsOnValue(), Objects.toString(request.w(), null));
     }
 

@@ -9,7 +9,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
-import io.kvorum.replication.Rounds;
+import io.kvorum.replication.PaxosCoordinator;
 import io.vertx.core.Future;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What a front loop hears when the home loop has stopped before it. */
 class HomeLoopTest {
     private final HomeLoop home = new HomeLoop(new NodeBus(new DesertedBus(), "node1", 1), KvorumConfig.defaults());
-    private final Rounds rounds = new HomeRounds(null, home);
+    private final PaxosCoordinator rounds = new HomeLoopPaxos(null, home);
 
     private static final class DesertedBus implements Bus {
         @Override

@@ -38,7 +38,7 @@ final class RepeatCheck {
             boolean mayBeMissed =
                     answer.versioned().isReserved() && !later.answer.versioned().isReserved();
             return call < later.call
-                    && !(attempt.needsRounds() && later.attempt.needsRounds())
+                    && !(attempt.needsPaxos() && later.attempt.needsPaxos())
                     && answer.timestamp().compareTo(later.answer.timestamp()) > 0
                     && !mayBeMissed
                     && client().equals(later.client());

@@ -326,7 +326,7 @@ public final class SimClient {
     private static boolean isQueuedAtFormerReplica(SimNode node, Question<?> question, KvorumException failure) {
         return failure.code() == FailureCode.OVERLOADED
                 && question instanceof CoordinatorMessages.Write write
-                && write.request().needsRounds()
+                && write.request().needsPaxos()
                 && !node.process().replicasOf(write.request().key()).contains(node.id());
     }
 

@@ -120,7 +120,7 @@ final class SimRetries {
             awaited = number;
             cluster.log(() -> "attempt " + number + " for " + request.key() + " at " + node.id() + ": " + fields);
             if (repeats) {
-                cluster.coverage().count(request.needsRounds() ? "conditional write repeated" : "plain write repeated");
+                cluster.coverage().count(request.needsPaxos() ? "conditional write repeated" : "plain write repeated");
             }
             boolean mayHedge = write.canRepeat() && number < MOST_ATTEMPTS;
             int mishap = mayHedge ? random.nextInt(12) : -1;
@@ -175,7 +175,7 @@ final class SimRetries {
         }
 
         private void requireAppliedOnce(Future<WriteAnswer> answer) {
-            if (answer.failed() || !request.needsRounds() || cluster.lostVotes().mayHaveLostWrites()) {
+            if (answer.failed() || !request.needsPaxos() || cluster.lostVotes().mayHaveLostWrites()) {
                 return;
             }
             HybridTimestamp timestamp = answer.result().timestamp();

@@ -1,7 +1,7 @@
 package io.kvorum.node.front;
 
 import io.kvorum.node.coordinator.FrontMessages;
-import io.kvorum.replication.Rounds;
+import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -10,11 +10,11 @@ import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
 /** Rounds as a front loop sees them. They all run on the home loop, because the requests of a key must wait in one queue. */
-final class HomeRounds implements Rounds {
-    private final Rounds rounds;
+final class HomeLoopPaxos implements PaxosCoordinator {
+    private final PaxosCoordinator rounds;
     private final HomeLoop home;
 
-    HomeRounds(Rounds rounds, HomeLoop home) {
+    HomeLoopPaxos(PaxosCoordinator rounds, HomeLoop home) {
         this.rounds = rounds;
         this.home = home;
     }
@@ -26,17 +26,17 @@ final class HomeRounds implements Rounds {
 
     @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
-        return home.ask(new FrontMessages.WriteByRound(request, replicas));
+        return home.ask(new FrontMessages.PaxosWrite(request, replicas));
     }
 
     @Override
     public Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
-        return home.askAfterSending(new FrontMessages.FinishByRound(request, sent));
+        return home.askAfterSending(new FrontMessages.PaxosFinish(request, sent));
     }
 
     @Override
     public Future<ReadAnswer> read(String key, long deadlineNanos) {
-        return home.ask(new FrontMessages.ReadByRound(key, deadlineNanos));
+        return home.ask(new FrontMessages.PaxosRead(key, deadlineNanos));
     }
 
     @Override

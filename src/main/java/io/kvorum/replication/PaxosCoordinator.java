@@ -9,7 +9,7 @@ import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
 /** Takes the requests that a quorum alone cannot decide: conditional writes, linearizable reads, and all of reserved keys. */
-public interface Rounds {
+public interface PaxosCoordinator {
     /** Throws a {@link KvorumException} with NEEDS_LWW when a key may have several values. */
     void requirePossible();
 

@@ -1,6 +1,6 @@
 package io.kvorum.testing;
 
-import io.kvorum.replication.Rounds;
+import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -9,7 +9,7 @@ import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
 /** For coordinators of plain requests: a round fails the test. */
-public final class NoRounds implements Rounds {
+public final class NoPaxos implements PaxosCoordinator {
     @Override
     public void requirePossible() {
         throw unexpected();

@@ -9,7 +9,7 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /** This node's storage and the other nodes, as rounds see them. Used on the coordinator's loop. */
-public interface RoundPorts extends VoterPorts {
+public interface PaxosPorts extends VoterPorts {
     /** Has this node's storage take the steps; yields their votes when these are on disk. */
     Future<List<Vote>> take(List<Step> steps);
 

@@ -41,7 +41,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** One request that goes by rounds: its steps and their retries, until the deadline. */
-final class RoundCoordination {
+final class PaxosRound {
     private final String key;
     private final Change proposal;
     private final ToIntFunction<QuorumSpec> w;
@@ -75,7 +75,7 @@ final class RoundCoordination {
     record Shared(
             ReplicationSettings settings,
             ReplicationPorts ports,
-            RoundPorts rounds,
+            PaxosPorts rounds,
             Members members,
             VoteGate voters,
             LocalAcceptor acceptor,
@@ -93,7 +93,7 @@ final class RoundCoordination {
     }
 
     /** @param w replicas that must hold a change, if that is more than a majority; null for the layout's W */
-    RoundCoordination(String key, Change proposal, QuorumLevel w, long deadlineNanos, Shared shared) {
+    PaxosRound(String key, Change proposal, QuorumLevel w, long deadlineNanos, Shared shared) {
         this.key = key;
         this.proposal = proposal;
         ToIntFunction<QuorumSpec> asked = Layout.required(w, QuorumSpec::w);

@@ -3,11 +3,11 @@ package io.kvorum.mutant;
 import java.util.List;
 
 /** How replicas promise and vote, and what the coordinator of a round makes of it. */
-final class RoundMutants {
+final class PaxosMutants {
     private static final String ACCEPTOR = "version/Acceptor.java";
     private static final String TALLY = "quorum/VoteTally.java";
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
-    private static final String COORDINATION = "replication/paxos/RoundCoordination.java";
+    private static final String COORDINATION = "replication/paxos/PaxosRound.java";
     private static final String RETENTION = "replication/Retention.java";
     private static final String PURGE = "replication/repair/TombstonePurge.java";
     private static final String QUEUES = "replication/paxos/KeyQueues.java";
@@ -146,7 +146,7 @@ final class RoundMutants {
                     .in(QUEUES, "next.sharing.equals(runs.sharing)", "next.sharing instanceof PlainWrite")
                     .caughtByTest(SHARED, "simulated writes of reserved keys all have the same W"));
 
-    private RoundMutants() {}
+    private PaxosMutants() {}
 
     /** The time of a record without its promise if its last write compares so with null, else with it. */
     private static String ageOf(String record, String comparison) {
