@@ -116,7 +116,7 @@ final class PeerLink {
 
     Future<Vote> vote(Step step, long deadlineNanos) {
         Lane<Step, Vote> lane =
-                step.isLook() ? looks : VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
+                step.isRead() ? looks : VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
         return ifAdmitted(() -> lane.submit(step, deadlineNanos));
     }
 

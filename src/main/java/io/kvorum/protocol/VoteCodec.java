@@ -130,8 +130,8 @@ public final class VoteCodec {
         if (record == null) {
             String key = rules.key(head.text("key"));
             return head.has("promise")
-                    ? Step.reserve(list, key, HybridTimestamp.parse(head.text("promise")))
-                    : Step.look(list, key);
+                    ? Step.prepare(list, key, HybridTimestamp.parse(head.text("promise")))
+                    : Step.read(list, key);
         }
         rules.key(record.key());
         Versioned written = record.versioned();
@@ -143,7 +143,7 @@ public final class VoteCodec {
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null
-                ? Step.write(list, record)
+                ? Step.accept(list, record)
                 : Step.combined(list, record, new Base(HybridTimestamp.parse(after), hasValue));
     }
 

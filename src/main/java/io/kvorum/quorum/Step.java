@@ -15,17 +15,17 @@ import io.kvorum.version.Record;
  */
 public record Step(String list, String key, HybridTimestamp promise, Record record, Base base, boolean borrowsTurn) {
     /** Asks what the replica holds, and changes nothing. */
-    public static Step look(String list, String key) {
+    public static Step read(String list, String key) {
         return new Step(list, key, null, null, null, false);
     }
 
     /** Asks the replica to take nothing older than the round, and what it holds. */
-    public static Step reserve(String list, String key, HybridTimestamp round) {
+    public static Step prepare(String list, String key, HybridTimestamp round) {
         return new Step(list, key, round, null, null, false);
     }
 
     /** Asks the replica to hold what the round has decided. */
-    public static Step write(String list, Record record) {
+    public static Step accept(String list, Record record) {
         return new Step(list, record.key(), null, record, null, false);
     }
 
@@ -48,7 +48,7 @@ public record Step(String list, String key, HybridTimestamp promise, Record reco
         return record != null && base != null;
     }
 
-    public boolean isLook() {
+    public boolean isRead() {
         return promise == null && record == null;
     }
 }

@@ -27,9 +27,9 @@ class VoteFuzzTest {
     private static final Record WRITTEN =
             Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
     private static final List<Step> STEPS = List.of(
-            Step.look("0.1", KEY),
-            Step.reserve("0.1", KEY, ROUND).borrowingTurn(),
-            Step.write("0.1", WRITTEN),
+            Step.read("0.1", KEY),
+            Step.prepare("0.1", KEY, ROUND).borrowingTurn(),
+            Step.accept("0.1", WRITTEN),
             Step.combined("0.1", WRITTEN, Base.NONE),
             Step.combined("0.1", WRITTEN, new Base(ROUND, true)));
     private static final List<Vote> VOTES = List.of(

@@ -89,7 +89,7 @@ final class MoveMutants {
             Mutant.of(
                             "look-counts-present-replicas-only",
                             "During a move a look needs no majority of the next replicas.")
-                    .in(ROUND, STEP_QUORUM, presentOnlyIf("step.isLook()"))
+                    .in(ROUND, STEP_QUORUM, presentOnlyIf("step.isRead()"))
                     .caughtByTest(REQUESTS + "look_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "reservation-counts-present-replicas-only",

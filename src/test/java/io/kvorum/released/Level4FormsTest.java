@@ -87,7 +87,7 @@ class Level4FormsTest {
     }
 
     private static String votes(String text) {
-        List<Step> steps = Collections.nCopies((int) text.lines().count() / 2, Step.look("any", "lock"));
+        List<Step> steps = Collections.nCopies((int) text.lines().count() / 2, Step.read("any", "lock"));
         return text(VoteCodec.encodeAnswer(VoteCodec.decodeAnswer(Buffer.buffer(text + "\n"), steps).stream()
                 .map(Future::result)
                 .toList()));

@@ -111,7 +111,7 @@ final class Combining {
     /** To be told every vote, and how long it took. */
     void heard(String node, Step step, Vote vote, long tookNanos) {
         if (vote.isYes()) {
-            if (!step.isLook()) {
+            if (!step.isRead()) {
                 timed(node, tookNanos);
             }
             if (vote.clockMillis() - ports.clock().wallMillis() > MOST_AHEAD_MILLIS) {

@@ -124,7 +124,7 @@ final class PaxosRound {
 
     private void peekOnce() {
         ask(
-                Step.look(electorate.list(), key),
+                Step.read(electorate.list(), key),
                 QuorumSpec::majority,
                 this::peekOnce,
                 votes -> end(votes.merged(), votes));
@@ -202,7 +202,7 @@ final class PaxosRound {
     }
 
     private void look(Runnable unsettled) {
-        ask(Step.look(electorate.list(), key), QuorumSpec::majority, () -> look(unsettled), votes -> {
+        ask(Step.read(electorate.list(), key), QuorumSpec::majority, () -> look(unsettled), votes -> {
             if (votes.isSettled()
                     && outlastsChanges(votes.merged())
                     && !proposal.changes(votes.merged().last())) {
@@ -229,7 +229,7 @@ final class PaxosRound {
     private void reserve() {
         HybridTimestamp round = shared.time().tick(floor);
         ask(
-                Step.reserve(electorate.list(), key, round),
+                Step.prepare(electorate.list(), key, round),
                 QuorumSpec::majority,
                 this::reserve,
                 votes -> write(next(votes, round)));
@@ -253,7 +253,7 @@ final class PaxosRound {
         silenceCheck.cancel();
         ToIntFunction<QuorumSpec> required = proposal.standsIn(next) ? w : QuorumSpec::majority;
         ask(
-                Step.write(electorate.list(), Record.of(key, next)),
+                Step.accept(electorate.list(), Record.of(key, next)),
                 required,
                 this::reserve,
                 votes -> written(next, votes));
@@ -263,7 +263,7 @@ final class PaxosRound {
     private void reserveHere() {
         HybridTimestamp round = shared.time().tick(floor);
         limitWait();
-        Step step = Step.reserve(electorate.list(), key, round);
+        Step step = Step.prepare(electorate.list(), key, round);
         collect(new Quorum(List.of(settings.self()), 1), node -> send(node, step), own -> {
             Base base = own.verdict() == Verdict.MET ? Base.of(own.merged(), own.nowMillis()) : null;
             if (base != null
@@ -278,7 +278,7 @@ final class PaxosRound {
     /** The first yes shows that a majority has promised. Only then do this node and any replica that refused get the write as usual. */
     private void writeCombined(Versioned next, Base base) {
         silenceCheck.cancel();
-        Step write = Step.write(electorate.list(), Record.of(key, next));
+        Step write = Step.accept(electorate.list(), Record.of(key, next));
         Step combined = Step.combined(electorate.list(), write.record(), base);
         Quorum quorum = electorate.layout().quorum(key, w);
         Promise<Void> promised = Promise.promise();
@@ -447,7 +447,7 @@ final class PaxosRound {
             met.accept(votes);
         } else if (hopeless) {
             tally = null;
-            if (!step.isLook()) {
+            if (!step.isRead()) {
                 ports.listener().roundEnded(false);
             }
             proposal.waitFor(votes.isOvertaken() ? Waits.Cause.KEY : Waits.Cause.PEER);

@@ -174,7 +174,7 @@ final class Appender {
     }
 
     PendingVote vote(Step step, long wallMillis, int level) {
-        if (step.isLook()) {
+        if (step.isRead()) {
             return new PendingVote(Vote.yes(store.get(step.key()), wallMillis), 0);
         }
         Record held = newest(step.key());

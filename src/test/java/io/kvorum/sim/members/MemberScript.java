@@ -220,7 +220,7 @@ public final class MemberScript {
     }
 
     public boolean votes(int at) {
-        return takes(at, Step.look(list(at), KEY));
+        return takes(at, Step.read(list(at), KEY));
     }
 
     /** The id of the node's voter list. */

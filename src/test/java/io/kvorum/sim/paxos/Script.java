@@ -249,7 +249,7 @@ public final class Script {
 
     /** Brings a replica a step of a round that was on its way for any length of time. */
     Vote deliverLate(SimNode to, Record written) {
-        return answer(to, new StorageMessages.TakeSteps(List.of(Step.write("", written)), Long.MAX_VALUE))
+        return answer(to, new StorageMessages.TakeSteps(List.of(Step.accept("", written)), Long.MAX_VALUE))
                 .get(0);
     }
 
