@@ -6,9 +6,9 @@ import io.kvorum.ring.Placement;
  * All that a node remembers as a voter.
  *
  * @param placement by which the lists give keys to voters
- * @param pledge for the list that is to follow the one in force
+ * @param acceptorState for the list that is to follow the one in force
  */
-public record VoterState(Placement placement, VotingRights rights, Pledge pledge) {
+public record VoterState(Placement placement, VotingRights rights, AcceptorState acceptorState) {
     public Voter voter() {
         return rights.voter();
     }
@@ -20,10 +20,10 @@ public record VoterState(Placement placement, VotingRights rights, Pledge pledge
     /** The same with other rights. A pledge binds one voter in one election. */
     public VoterState with(VotingRights next) {
         boolean binds = next.voter().equals(voter()) && next.lists().endsLike(lists());
-        return new VoterState(placement, next, binds ? pledge : Pledge.NONE);
+        return new VoterState(placement, next, binds ? acceptorState : AcceptorState.NONE);
     }
 
-    public VoterState with(Pledge next) {
+    public VoterState with(AcceptorState next) {
         return new VoterState(placement, rights, next);
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.fuzz;
 
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.ElectedLayout;
-import io.kvorum.cluster.Pledge;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
@@ -28,7 +28,7 @@ class VoterFuzzTest {
     private static final VotingRights NEWCOMER = new VotingRights(TWO.find("b"), VoterLists.NONE, Map.of());
     private static final VotingRights RECEIVER =
             NEWCOMER.learn(VoterLists.founded(1, ONE, () -> 5).asSettled().followedBy(TWO), PLACEMENT, () -> 6);
-    private static final Pledge PLEDGE = new Pledge(4, 3, ONE);
+    private static final AcceptorState PLEDGE = new AcceptorState(4, 3, ONE);
     private static final VoterList MOVING = new VoterList(
             ONE.voters(),
             Map.of("a", "east"),
@@ -85,7 +85,7 @@ class VoterFuzzTest {
                         Form.of(
                                 VoterCodec::reply,
                                 VoterCodec::encode,
-                                List.of(new ElectionReply(true, PLEDGE), new ElectionReply(false, Pledge.NONE))),
+                                List.of(new ElectionReply(true, PLEDGE), new ElectionReply(false, AcceptorState.NONE))),
                         Form.of(
                                 VoterCodec::pull,
                                 VoterCodec::encode,

@@ -74,7 +74,7 @@ final class VoterMutants {
             Mutant.of(
                             "accepted-list-overlooked",
                             "A proposer goes on with its own voter list although another was accepted.")
-                    .in("replication/paxos/voters/Election.java", "pledge.accepted() != null", "false")
+                    .in("replication/paxos/voters/Election.java", "acceptorState.accepted() != null", "false")
                     .caughtByTest("replication.paxos.voters.ElectionTest", "proposers seldom have different wishes"));
 
     private VoterMutants() {}

@@ -8,10 +8,10 @@ import static io.kvorum.testing.Topologies.switched;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Lives;
-import io.kvorum.cluster.Pledge;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterLists;
@@ -36,7 +36,9 @@ class StartingFilesTest {
 
     private static final Topology JOINING = applied(founded("a"), "b");
     private static final VoterState VOTER = new VoterState(
-            new Placement(1, Ring.DEFAULT_VNODES), VotingRights.fresh("b", VoterLists.NONE, () -> 7), Pledge.NONE);
+            new Placement(1, Ring.DEFAULT_VNODES),
+            VotingRights.fresh("b", VoterLists.NONE, () -> 7),
+            AcceptorState.NONE);
 
     private final StateDirectory directory = new StateDirectory(new FaultyDisk(), new ManualClock(), false);
     private Topology stored;

@@ -2,7 +2,7 @@ package io.kvorum.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.cluster.VotingRights;
@@ -20,7 +20,7 @@ class StartingVoterTest {
     private final VoterState state = new VoterState(
             config.placement(),
             VotingRights.fresh(config.node().id(), VoterLists.NONE, () -> 7),
-            new Pledge(3, 0, null));
+            new AcceptorState(3, 0, null));
     private final byte[] file = VoterCodec.encode(state);
 
     private FaultyDisk disk() {
@@ -68,7 +68,8 @@ class StartingVoterTest {
     @Test
     void another_number_of_replicas_makes_a_new_voter() throws IOException {
         FaultyDisk disk = disk();
-        VoterState before = new VoterState(new Placement(5, config.cluster().vnodes()), state.rights(), Pledge.NONE);
+        VoterState before =
+                new VoterState(new Placement(5, config.cluster().vnodes()), state.rights(), AcceptorState.NONE);
         assertForgotten(
                 StartingFiles.voterUnder(config.node().id(), config.placement(), before, directory(disk)), disk);
     }

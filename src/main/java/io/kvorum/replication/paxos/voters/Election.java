@@ -1,6 +1,6 @@
 package io.kvorum.replication.paxos.voters;
 
-import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterState;
@@ -33,10 +33,12 @@ final class Election {
                     granted[0] = request.to().equals(state.voter())
                             && request.after()
                                     .equals(state.lists().id(state.lists().last()))
-                            && state.pledge().grants(request.ballot(), request.list());
-                    return granted[0] ? state.with(state.pledge().after(request.ballot(), request.list())) : state;
+                            && state.acceptorState().grants(request.ballot(), request.list());
+                    return granted[0]
+                            ? state.with(state.acceptorState().after(request.ballot(), request.list()))
+                            : state;
                 })
-                .map(state -> new ElectionReply(granted[0], state.pledge()));
+                .map(state -> new ElectionReply(granted[0], state.acceptorState()));
     }
 
     /**
@@ -46,34 +48,34 @@ final class Election {
      */
     Future<VoterState> propose(VoterList wish) {
         VoterState before = file.state();
-        highestBallot = Math.max(highestBallot, before.pledge().promised()) + 1;
+        highestBallot = Math.max(highestBallot, before.acceptorState().promised()) + 1;
         long ballot = highestBallot;
         return ask(before, ballot, null)
-                .map(pledges -> pledges.stream()
-                        .filter(pledge -> pledge.accepted() != null)
-                        .max(Comparator.comparingLong(Pledge::acceptedAt))
-                        .map(Pledge::accepted)
+                .map(acceptorStates -> acceptorStates.stream()
+                        .filter(acceptorState -> acceptorState.accepted() != null)
+                        .max(Comparator.comparingLong(AcceptorState::acceptedAt))
+                        .map(AcceptorState::accepted)
                         .orElse(wish))
                 .compose(list -> ask(before, ballot, list).map(list))
                 .compose(elected -> file.learn(before.lists().followedBy(elected)));
     }
 
     /** Yields the pledges of the first majority that grants the step. */
-    private Future<List<Pledge>> ask(VoterState own, long ballot, VoterList list) {
+    private Future<List<AcceptorState>> ask(VoterState own, long ballot, VoterList list) {
         VoterList voters = own.lists().inForce();
         String after = own.lists().id(own.lists().last());
-        Promise<List<Pledge>> majority = Promise.promise();
-        List<Pledge> granted = new ArrayList<>();
+        Promise<List<AcceptorState>> majority = Promise.promise();
+        List<AcceptorState> granted = new ArrayList<>();
         List<Voter> refused = new ArrayList<>();
         for (Voter voter : voters.voters()) {
             ElectionRequest request = new ElectionRequest(voter, after, ballot, list);
             Future<ElectionReply> asked = voter.equals(own.voter()) ? consider(request) : others.apply(request);
             asked.onComplete(answer -> {
                 ElectionReply reply =
-                        Objects.requireNonNullElse(answer.result(), new ElectionReply(false, Pledge.NONE));
-                highestBallot = Math.max(highestBallot, reply.pledge().promised());
+                        Objects.requireNonNullElse(answer.result(), new ElectionReply(false, AcceptorState.NONE));
+                highestBallot = Math.max(highestBallot, reply.acceptorState().promised());
                 if (reply.granted()) {
-                    granted.add(reply.pledge());
+                    granted.add(reply.acceptorState());
                 } else {
                     refused.add(voter);
                 }

@@ -1,7 +1,7 @@
 package io.kvorum.replication.paxos.voters;
 
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.Pledge;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.Voter;
@@ -51,7 +51,7 @@ public final class VoterCodec {
     }
 
     public static byte[] encode(VoterState state) {
-        return with(state.pledge(), fields(state.rights()))
+        return with(state.acceptorState(), fields(state.rights()))
                 .put("n", state.placement().n())
                 .put("vnodes", state.placement().vnodes())
                 .seal();
@@ -80,7 +80,7 @@ public final class VoterCodec {
     }
 
     public static byte[] encode(ElectionReply reply) {
-        return with(reply.pledge(), new SealedJson().put("granted", reply.granted() ? 1 : 0))
+        return with(reply.acceptorState(), new SealedJson().put("granted", reply.granted() ? 1 : 0))
                 .seal();
     }
 
@@ -100,7 +100,7 @@ public final class VoterCodec {
                 json -> new VoterState(
                         new Placement(Math.toIntExact(json.number("n")), Math.toIntExact(json.number("vnodes"))),
                         rights(json),
-                        pledge(json)));
+                        acceptorState(json)));
     }
 
     public static Report report(byte[] line) throws MalformedRecordException {
@@ -127,7 +127,7 @@ public final class VoterCodec {
     }
 
     public static ElectionReply reply(byte[] line) throws MalformedRecordException {
-        return read(line, json -> new ElectionReply(json.number("granted") == 1, pledge(json)));
+        return read(line, json -> new ElectionReply(json.number("granted") == 1, acceptorState(json)));
     }
 
     public static Pull pull(byte[] line) throws MalformedRecordException {
@@ -174,14 +174,15 @@ public final class VoterCodec {
                 lacking);
     }
 
-    private static SealedJson with(Pledge pledge, SealedJson json) {
-        return json.put("promised", pledge.promised())
-                .put("acceptedAt", pledge.acceptedAt())
-                .put("accepted", Objects.toString(pledge.accepted(), ""));
+    private static SealedJson with(AcceptorState acceptorState, SealedJson json) {
+        return json.put("promised", acceptorState.promised())
+                .put("acceptedAt", acceptorState.acceptedAt())
+                .put("accepted", Objects.toString(acceptorState.accepted(), ""));
     }
 
-    private static Pledge pledge(SealedJson json) throws MalformedRecordException {
-        return new Pledge(ballot(json, "promised"), ballot(json, "acceptedAt"), listOrNull(json.text("accepted")));
+    private static AcceptorState acceptorState(SealedJson json) throws MalformedRecordException {
+        return new AcceptorState(
+                ballot(json, "promised"), ballot(json, "acceptedAt"), listOrNull(json.text("accepted")));
     }
 
     private static long ballot(SealedJson json, String name) throws MalformedRecordException {

@@ -1,6 +1,6 @@
 package io.kvorum.replication.paxos.voters;
 
-import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
@@ -125,7 +125,7 @@ final class VoterFile {
 
     private VoterState newVoter() {
         VoterLists known = state == null ? VoterLists.NONE : state.lists();
-        return new VoterState(placement, VotingRights.fresh(self, known, entropy), Pledge.NONE);
+        return new VoterState(placement, VotingRights.fresh(self, known, entropy), AcceptorState.NONE);
     }
 
     private void ended(Change change, VoterState next, Throwable failureOrNull) {

@@ -1,6 +1,6 @@
 package io.kvorum.replication.paxos.voters;
 
-import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
@@ -47,7 +47,7 @@ public final class VoterMessages {
     public record ElectionRequest(Voter to, String after, long ballot, VoterList list) {}
 
     /** The answer to a request, with what the voter has pledged by now. */
-    public record ElectionReply(boolean granted, Pledge pledge) {}
+    public record ElectionReply(boolean granted, AcceptorState acceptorState) {}
 
     /**
      * Asks for a page of reserved keys.

@@ -286,7 +286,7 @@ public final class VoterWatch {
         }
         ElectedLayout successor = host.moves().successor(tally.forMoves(host.topology()));
         return tally.lists().inForce().has(tally.own().voter()) || host.moves().isAsked()
-                ? tally.nextList(host.n(), state().pledge().accepted(), host.topology(), successor)
+                ? tally.nextList(host.n(), state().acceptorState().accepted(), host.topology(), successor)
                 : null;
     }
 

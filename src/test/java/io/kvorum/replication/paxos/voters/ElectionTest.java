@@ -2,7 +2,7 @@ package io.kvorum.replication.paxos.voters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Pledge;
+import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
@@ -124,7 +124,7 @@ class ElectionTest {
         }
 
         private void start(VotingRights rights) {
-            nodes.put(rights.voter().id(), new Life(new VoterState(PLACEMENT, rights, Pledge.NONE)));
+            nodes.put(rights.voter().id(), new Life(new VoterState(PLACEMENT, rights, AcceptorState.NONE)));
         }
     }
 

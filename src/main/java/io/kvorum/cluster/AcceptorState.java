@@ -7,8 +7,8 @@ package io.kvorum.cluster;
  * @param acceptedAt the ballot of {@code accepted}
  * @param accepted the last list that the voter accepted; null when there is none
  */
-public record Pledge(long promised, long acceptedAt, VoterList accepted) {
-    public static final Pledge NONE = new Pledge(0, 0, null);
+public record AcceptorState(long promised, long acceptedAt, VoterList accepted) {
+    public static final AcceptorState NONE = new AcceptorState(0, 0, null);
 
     /**
      * Whether the voter grants a motion. It promises each ballot once, so only one proposer finds a majority for it.
@@ -20,7 +20,7 @@ public record Pledge(long promised, long acceptedAt, VoterList accepted) {
     }
 
     /** The same after a motion that the voter {@link #grants}. */
-    public Pledge after(long ballot, VoterList list) {
-        return list == null ? new Pledge(ballot, acceptedAt, accepted) : new Pledge(ballot, ballot, list);
+    public AcceptorState after(long ballot, VoterList list) {
+        return list == null ? new AcceptorState(ballot, acceptedAt, accepted) : new AcceptorState(ballot, ballot, list);
     }
 }
