@@ -148,7 +148,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 () -> begun.peers().waiting() + ofFronts(FrontService::waitingForPeers),
                 membership,
                 begun.members().levels(),
-                repair.redelivery(),
+                repair.hintedHandoff(),
                 repair.antiEntropy());
         ClusterMeters.register(registry, voters);
         ClusterMeters.register(registry, view.health());

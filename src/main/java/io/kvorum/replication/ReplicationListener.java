@@ -26,10 +26,10 @@ public interface ReplicationListener {
     void forwarded(String node);
 
     /** A record that a replica missed was delivered later. */
-    void redelivered(String node);
+    void hintsDelivered(String node);
 
     /** A record that a replica missed was given up, for lack of room; reads or anti-entropy will repair it. */
-    void redeliveryDropped(String node);
+    void hintDropped(String node);
 
     /** This node begins to compare the records that it shares with these. */
     void comparing(Set<String> nodes);

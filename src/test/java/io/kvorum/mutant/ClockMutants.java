@@ -56,7 +56,7 @@ final class ClockMutants {
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-drops-hints", "A node with a wrong clock drops hints that have ended.")
-                    .in("replication/repair/Redelivery.java", "return " + CONFIRMED, "return true")
+                    .in("replication/repair/HintedHandoff.java", "return " + CONFIRMED, "return true")
                     .caughtByTest(SCHEDULES, STAYS_WRONG),
             Mutant.of("old-future-is-refused", "Replicas refuse timestamps from the future although all clocks agree.")
                     .in("storage/engine/RecordLimits.java", " && !clock.allMembersAgree()", "")

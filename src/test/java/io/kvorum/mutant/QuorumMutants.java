@@ -105,15 +105,15 @@ final class QuorumMutants {
                             "all replicas must refuse one write, the disk of its coordinator included"),
             Mutant.of("redelivery-forgotten", "What a replica missed is not delivered later.")
                     .in(
-                            "replication/repair/Redelivery.java",
+                            "replication/repair/HintedHandoff.java",
                             "        if (isMember.test(node)) {\n            missed",
                             "        if (node.isEmpty()) {\n            missed")
                     .caughtByTest(
-                            "replication.repair.RedeliveryTest",
+                            "replication.repair.HintedHandoffTest",
                             "redelivery is a help: reads and comparisons do without it"),
             Mutant.of("dropped-record-forgotten", "What there is no room to keep for a replica is never compared.")
                     .in(
-                            "replication/repair/Redelivery.java",
+                            "replication/repair/HintedHandoff.java",
                             "(node);\n                whenDropped.accept(node);\n",
                             "(node);\n")
                     .caughtBySeed(235, Promise.REPLICAS_AGREE),
@@ -166,10 +166,10 @@ final class QuorumMutants {
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),
             Mutant.of("old-record-redelivered", "A record is delivered although its tombstone may be gone.")
                     .in(
-                            "replication/repair/Redelivery.java",
+                            "replication/repair/HintedHandoff.java",
                             "if (settings.retention().holdsOldValue(record, now)) {",
                             "if (now < 0) {")
-                    .caughtByTest("replication.repair.RedeliveryTest", KEEPS_TOMBSTONES),
+                    .caughtByTest("replication.repair.HintedHandoffTest", KEEPS_TOMBSTONES),
             Mutant.of(
                             "forgotten-unasked",
                             "A record of what has ended goes although nobody else can tell what it replaced.")

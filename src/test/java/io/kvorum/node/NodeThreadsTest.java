@@ -20,8 +20,8 @@ import io.kvorum.replication.Retention;
 import io.kvorum.replication.members.IncarnationWatch;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.repair.RecordWalk;
-import io.kvorum.replication.repair.Redelivery;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
@@ -97,7 +97,7 @@ class NodeThreadsTest {
         private final Record record = Versions.first("key", "node1@a", 1_000, "value");
         private final Membership membership;
         private final AntiEntropy antiEntropy;
-        private final Redelivery redelivery;
+        private final HintedHandoff hintedHandoff;
         // Gauges hold their sources weakly.
         private final Peers peers;
 
@@ -133,7 +133,7 @@ class NodeThreadsTest {
             antiEntropy = new AntiEntropy(
                     settings, ports, nothing, (node, request) -> Future.failedFuture("not asked"), membership::ring);
             membership.addListener(antiEntropy);
-            redelivery = new Redelivery(
+            hintedHandoff = new HintedHandoff(
                     settings, ports, node -> true, new Backoff(100, 1_000, () -> 0), antiEntropy::missed);
             ClusterMeters.register(
                     registry,
@@ -141,7 +141,7 @@ class NodeThreadsTest {
                     peers::waiting,
                     membership,
                     ForgottenLevels.watch("node0", initial),
-                    redelivery,
+                    hintedHandoff,
                     antiEntropy);
         }
 
@@ -150,10 +150,10 @@ class NodeThreadsTest {
             String node = "node" + (1 + round % PEERS);
             if (membership.topology().isMember(node)) {
                 membership.leave(node);
-                redelivery.forget(node);
+                hintedHandoff.forget(node);
             } else {
                 membership.join(new Member(node, "127.0.0.1:" + (1_000 + round % PEERS)));
-                redelivery.add(node, record);
+                hintedHandoff.add(node, record);
             }
         }
 

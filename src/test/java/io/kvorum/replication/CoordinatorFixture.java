@@ -5,7 +5,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -33,7 +33,7 @@ public final class CoordinatorFixture {
     final ManualReplicas replicas = new ManualReplicas();
     final RecordedEvents events = new RecordedEvents();
     final Ring ring;
-    final Redelivery redelivery;
+    final HintedHandoff hintedHandoff;
     final Coordinator coordinator;
     final String key;
 
@@ -48,11 +48,11 @@ public final class CoordinatorFixture {
         ReplicationSettings settings =
                 new ReplicationSettings(self, policy, repair, PEER_TIMEOUT, 100, () -> READ_BYTES, Retention.FOR_EVER);
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), events);
-        this.redelivery =
-                new Redelivery(settings, ports, members::contains, new Backoff(100, 800, () -> 0), node -> {});
+        this.hintedHandoff =
+                new HintedHandoff(settings, ports, members::contains, new Backoff(100, 800, () -> 0), node -> {});
         Layout layout = Rings.layout(ring, spec);
         this.coordinator = new Coordinator(
-                settings, ports, () -> layout, redelivery, new NoPaxos(), new LargeReads(settings.readBytes()));
+                settings, ports, () -> layout, hintedHandoff, new NoPaxos(), new LargeReads(settings.readBytes()));
     }
 
     /** Three members and a key that node1, node2, node3 hold, in this order. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
@@ -30,7 +30,7 @@ class MovedReplicasTest {
     private final VirtualTime time = new VirtualTime();
     private final ManualReplicas replicas = new ManualReplicas();
     private Ring ring = before;
-    private Redelivery redelivery;
+    private HintedHandoff hintedHandoff;
     private final Coordinator coordinator = coordinator();
 
     private String key() {
@@ -48,13 +48,13 @@ class MovedReplicasTest {
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents());
         ReplicationSettings settings = new ReplicationSettings(
                 "node1", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 100, () -> Long.MAX_VALUE, Retention.FOR_EVER);
-        redelivery =
-                new Redelivery(settings, ports, after.nodes()::contains, new Backoff(100, 800, () -> 0), node -> {});
+        hintedHandoff =
+                new HintedHandoff(settings, ports, after.nodes()::contains, new Backoff(100, 800, () -> 0), node -> {});
         return new Coordinator(
                 settings,
                 ports,
                 () -> new Layout(ring, Rings.USUAL),
-                redelivery,
+                hintedHandoff,
                 new NoPaxos(),
                 new LargeReads(settings.readBytes()));
     }
@@ -93,7 +93,7 @@ class MovedReplicasTest {
         replicas.failStore("node1", FailureCode.DISK_FULL);
         replicas.ack("node4");
         assertThat(write.result().evidence().nodes()).containsExactly("node4", "node2");
-        assertThat(redelivery.waiting("node1")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node1")).isEqualTo(1);
     }
 
     @Test

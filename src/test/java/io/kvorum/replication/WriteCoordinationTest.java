@@ -80,8 +80,8 @@ class WriteCoordinationTest {
         node.replicas.failStore("node3", FailureCode.OUTCOME_UNKNOWN);
 
         assertThat(write.result().evidence().nodes()).containsExactly("node1");
-        assertThat(node.redelivery.waiting("node2")).isZero();
-        assertThat(node.redelivery.waiting("node3")).isEqualTo(1);
+        assertThat(node.hintedHandoff.waiting("node2")).isZero();
+        assertThat(node.hintedHandoff.waiting("node3")).isEqualTo(1);
     }
 
     @Test
@@ -123,16 +123,16 @@ class WriteCoordinationTest {
     void write_that_this_nodes_full_disk_took_back_is_kept_for_it_once_another_replica_has_it() {
         Future<WriteAnswer> write = node.write();
         node.replicas.selfFails(FailureCode.DISK_FULL);
-        assertThat(node.redelivery.waiting("node1")).as("it may be nowhere").isZero();
+        assertThat(node.hintedHandoff.waiting("node1")).as("it may be nowhere").isZero();
         node.replicas.ack("node2");
         node.replicas.ack("node3");
         assertThat(write.succeeded()).isTrue();
-        assertThat(node.redelivery.waiting("node1")).isEqualTo(1);
+        assertThat(node.hintedHandoff.waiting("node1")).isEqualTo(1);
 
         node.time.advance(10_000);
         node.replicas.ack("node1");
 
-        assertThat(node.redelivery.waiting("node1")).isZero();
+        assertThat(node.hintedHandoff.waiting("node1")).isZero();
         assertThat(node.events.all()).containsExactly("WRITE MET", "redelivered node1");
     }
 
@@ -184,11 +184,11 @@ class WriteCoordinationTest {
     void write_that_lives_somewhere_is_redelivered_to_those_that_refused_it_before() {
         node.write();
         node.replicas.failStore("node2", FailureCode.UNAVAILABLE);
-        assertThat(node.redelivery.waiting("node2")).isZero();
+        assertThat(node.hintedHandoff.waiting("node2")).isZero();
 
         node.replicas.selfIsDurable();
 
-        assertThat(node.redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(node.hintedHandoff.waiting("node2")).isEqualTo(1);
     }
 
     @Test
@@ -197,7 +197,7 @@ class WriteCoordinationTest {
         node.replicas.selfIsDurable();
         node.replicas.failStore("node2", FailureCode.TOO_LARGE);
 
-        assertThat(node.redelivery.waiting("node2")).isZero();
+        assertThat(node.hintedHandoff.waiting("node2")).isZero();
     }
 
     @Test
@@ -268,7 +268,7 @@ class WriteCoordinationTest {
                 () -> {
                     throw new IllegalStateException("no ring");
                 },
-                node.redelivery,
+                node.hintedHandoff,
                 new NoPaxos(),
                 new LargeReads(() -> Long.MAX_VALUE));
 
@@ -295,7 +295,7 @@ class WriteCoordinationTest {
         node.replicas.ack("node3");
 
         assertThat(write.result().evidence().nodes()).containsExactly("node1", "node3");
-        assertThat(node.redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(node.hintedHandoff.waiting("node2")).isEqualTo(1);
     }
 
     @Test

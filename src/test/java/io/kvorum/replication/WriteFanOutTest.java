@@ -78,7 +78,7 @@ class WriteFanOutTest {
 
         node.replicas.failStore("node3", FailureCode.UNAVAILABLE);
 
-        assertThat(node.redelivery.waiting("node3")).isOne();
+        assertThat(node.hintedHandoff.waiting("node3")).isOne();
     }
 
     @Test

@@ -464,7 +464,7 @@ final class Simulation {
     private boolean isDelivered() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
                 .allMatch(other ->
-                        node.process().coordinator().repair().redelivery().waiting(other.id()) == 0));
+                        node.process().coordinator().repair().hintedHandoff().waiting(other.id()) == 0));
     }
 
     /** What broke first explains more than what broke because of it. */

@@ -41,12 +41,12 @@ public final class RecordedEvents implements ReplicationListener {
     }
 
     @Override
-    public void redelivered(String node) {
+    public void hintsDelivered(String node) {
         events.add("redelivered " + node);
     }
 
     @Override
-    public void redeliveryDropped(String node) {
+    public void hintDropped(String node) {
         events.add("dropped " + node);
     }
 

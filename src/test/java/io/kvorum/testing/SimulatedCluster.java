@@ -11,7 +11,7 @@ import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
@@ -49,7 +49,7 @@ public final class SimulatedCluster {
     /** A node: its storage lasts, the rest is made anew when it restarts. */
     private static final class Node {
         private final SimulatedStore store;
-        private Redelivery redelivery;
+        private HintedHandoff hintedHandoff;
         private Coordinator coordinator;
         private int starts;
 
@@ -86,10 +86,10 @@ public final class SimulatedCluster {
         ReplicationPorts ports =
                 new ReplicationPorts(new PartitionedReplicas(member, this), time.clock(), time.scheduler(), events);
         Backoff backoff = new Backoff(200, 5_000, entropy);
-        node.redelivery = new Redelivery(settings, ports, id -> node.starts == start, backoff, dropped -> {});
+        node.hintedHandoff = new HintedHandoff(settings, ports, id -> node.starts == start, backoff, dropped -> {});
         Layout layout = Rings.layout(ring, spec);
         node.coordinator = new Coordinator(
-                settings, ports, () -> layout, node.redelivery, new NoPaxos(), new LargeReads(settings.readBytes()));
+                settings, ports, () -> layout, node.hintedHandoff, new NoPaxos(), new LargeReads(settings.readBytes()));
     }
 
     public VirtualTime time() {
@@ -120,7 +120,7 @@ public final class SimulatedCluster {
 
     /** Records that wait at one node for another. */
     public int waiting(String at, String forNode) {
-        return nodes.get(at).redelivery.waiting(forNode);
+        return nodes.get(at).hintedHandoff.waiting(forNode);
     }
 
     Coordinator coordinator(String member) {

@@ -11,7 +11,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Rings;
@@ -57,7 +57,7 @@ class ScrapedStateTest {
     @Test
     void a_record_that_takes_anothers_place_is_never_seen_missing() throws InterruptedException {
         VirtualTime time = new VirtualTime();
-        Redelivery redelivery = new Redelivery(
+        HintedHandoff hintedHandoff = new HintedHandoff(
                 new ReplicationSettings(
                         "node1",
                         ConflictPolicy.LWW,
@@ -71,17 +71,17 @@ class ScrapedStateTest {
                 new Backoff(100, 1_000, () -> 0),
                 node -> {});
         Record record = Versions.first("key", "node1@a", 1_000, "value");
-        redelivery.add("node2", record);
+        hintedHandoff.add("node2", record);
         AtomicBoolean done = new AtomicBoolean();
         Threads.together(2, number -> {
             if (number == 0) {
                 for (int round = 0; round < ROUNDS; round++) {
-                    redelivery.add("node2", record);
+                    hintedHandoff.add("node2", record);
                 }
                 done.set(true);
             } else {
                 while (!done.get()) {
-                    assertThat(redelivery.waiting("node2")).isEqualTo(1);
+                    assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
                 }
             }
         });

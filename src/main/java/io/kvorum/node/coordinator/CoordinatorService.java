@@ -102,7 +102,7 @@ public final class CoordinatorService {
         ReplicationPorts replication =
                 new ReplicationPorts(replicas, ports.clock(), scheduler, listeners.replication());
         Backoff backoff = NodeOptions.peerRetries(ports.entropy());
-        Hints hints = (node, record) -> repair().redelivery().add(node, record);
+        Hints hints = (node, record) -> repair().hintedHandoff().add(node, record);
         LargeReads largeReads = new LargeReads(settings.readBytes());
 
         RangeTransfer.Ports pulls = transferPorts(backoff, listeners);
@@ -136,7 +136,7 @@ public final class CoordinatorService {
         voters.addTo(matters, paxos);
         watches.addTo(matters);
         new HomeService(paxos.proposer(), repair, peers(), storage).addTo(matters);
-        new ExplainService(settings, replication, members.membership(), others, repair.redelivery(), largeReads)
+        new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
                 .addTo(matters);
         answerPurgesAndLists();
     }

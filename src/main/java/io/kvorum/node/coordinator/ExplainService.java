@@ -9,7 +9,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.explain.Explainer;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.version.HybridTimestamp;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class ExplainService {
     private final String self;
     private final Membership membership;
     private final PeerReplicas peers;
-    private final Redelivery redelivery;
+    private final HintedHandoff hintedHandoff;
     private final Explainer explainer;
 
     ExplainService(
@@ -28,12 +28,12 @@ final class ExplainService {
             ReplicationPorts ports,
             Membership membership,
             PeerReplicas peers,
-            Redelivery redelivery,
+            HintedHandoff hintedHandoff,
             LargeReads largeReads) {
         this.self = settings.self();
         this.membership = membership;
         this.peers = peers;
-        this.redelivery = redelivery;
+        this.hintedHandoff = hintedHandoff;
         this.explainer = new Explainer(settings, ports, this::hints, largeReads);
     }
 
@@ -45,7 +45,7 @@ final class ExplainService {
 
     private Future<Map<String, HybridTimestamp>> hints(String node, String key) {
         if (node.equals(self)) {
-            return Future.succeededFuture(redelivery.hintsOf(key));
+            return Future.succeededFuture(hintedHandoff.hintsOf(key));
         }
         return Stream.concat(membership.topology().members().stream(), membership.topology().joining().stream())
                 .filter(member -> member.id().equals(node))

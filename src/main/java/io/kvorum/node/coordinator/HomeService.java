@@ -22,7 +22,7 @@ record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStora
     }
 
     private Future<Void> addHint(FrontMessages.AddHint hint) {
-        repair.redelivery().add(hint.node(), hint.record());
+        repair.hintedHandoff().add(hint.node(), hint.record());
         return Future.succeededFuture();
     }
 

@@ -11,7 +11,7 @@ import io.kvorum.replication.members.LevelWatch;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.voters.VoterWatch;
 import io.kvorum.replication.repair.AntiEntropy;
-import io.kvorum.replication.repair.Redelivery;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.ring.Ring;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -32,7 +32,7 @@ public final class ClusterMeters {
             Supplier<Number> waitingForPeers,
             Membership membership,
             LevelWatch levels,
-            Redelivery redelivery,
+            HintedHandoff hintedHandoff,
             AntiEntropy antiEntropy) {
         Gauge.builder("kvorum.topology.epoch", membership, held ->
                         (double) held.topology().epoch())
@@ -45,7 +45,7 @@ public final class ClusterMeters {
         Gauge.builder("kvorum.peer.waiting", waitingForPeers)
                 .description("Replica requests queued for peers")
                 .register(registry);
-        PerMember members = new PerMember(registry, peers, redelivery, antiEntropy);
+        PerMember members = new PerMember(registry, peers, hintedHandoff, antiEntropy);
         members.changed(membership.topology(), membership.ring(), membership.ring());
         membership.addListener(members);
     }
@@ -106,12 +106,12 @@ public final class ClusterMeters {
     private record PerMember(
             MeterRegistry registry,
             Peers peers,
-            Redelivery redelivery,
+            HintedHandoff hintedHandoff,
             AntiEntropy antiEntropy,
             Map<String, List<Gauge>> shown)
             implements TopologyListener {
-        PerMember(MeterRegistry registry, Peers peers, Redelivery redelivery, AntiEntropy antiEntropy) {
-            this(registry, peers, redelivery, antiEntropy, new HashMap<>());
+        PerMember(MeterRegistry registry, Peers peers, HintedHandoff hintedHandoff, AntiEntropy antiEntropy) {
+            this(registry, peers, hintedHandoff, antiEntropy, new HashMap<>());
         }
 
         @Override
@@ -132,7 +132,7 @@ public final class ClusterMeters {
                             .description("1 if the last call to this peer succeeded")
                             .tag("node", id)
                             .register(registry),
-                    Gauge.builder("kvorum.redelivery.waiting", () -> redelivery.waiting(id))
+                    Gauge.builder("kvorum.redelivery.waiting", () -> hintedHandoff.waiting(id))
                             .description("Hints waiting in memory for delivery to this peer")
                             .tag("node", id)
                             .register(registry),

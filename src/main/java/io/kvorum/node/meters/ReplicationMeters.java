@@ -25,8 +25,8 @@ public final class ReplicationMeters implements ReplicationListener {
     private final Counter repaired;
     private final Counter repairsFailed;
     private final Counter forwarded;
-    private final Counter redelivered;
-    private final Counter redeliveryDropped;
+    private final Counter hintsDelivered;
+    private final Counter hintDropped;
     private final Counter hedged;
     private final Counter removed;
     private final Counter forgotten;
@@ -54,8 +54,9 @@ public final class ReplicationMeters implements ReplicationListener {
         roundsDone = counter("kvorum.rounds", ROUNDS, "result", "done");
         roundsFailed = counter("kvorum.rounds", ROUNDS, "result", "failed");
         forwarded = counter("kvorum.forwards", "Writes forwarded to one of the key's replicas");
-        redelivered = counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "done");
-        redeliveryDropped =
+        hintsDelivered =
+                counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "done");
+        hintDropped =
                 counter("kvorum.redeliveries", "Hinted handoffs, by result (done or dropped)", "result", "dropped");
         hedged = counter("kvorum.reads.hedged", "Extra replica reads sent because another replica was slow");
         removed =
@@ -127,13 +128,13 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
-    public void redelivered(String node) {
-        redelivered.increment();
+    public void hintsDelivered(String node) {
+        hintsDelivered.increment();
     }
 
     @Override
-    public void redeliveryDropped(String node) {
-        redeliveryDropped.increment();
+    public void hintDropped(String node) {
+        hintDropped.increment();
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * it, this node compares with it all records that they share, as soon as it can be reached. That is so
  *
  * <ul>
- *   <li>for a node whose records {@link Redelivery} dropped, and for one that starts: it may have lost what was not on disk
+ *   <li>for a node whose records {@link HintedHandoff} dropped, and for one that starts: it may have lost what was not on disk
  *   <li>for all others when this node starts, for it has forgotten what it kept for them; when a member leaves, with what it
  *       kept; and when this node received key ranges, for a source may have given what it alone had
  *   <li>for all others once a day, whatever the reason may be

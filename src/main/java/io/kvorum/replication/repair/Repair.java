@@ -35,7 +35,7 @@ public final class Repair implements Subsystem {
 
     private final Host host;
     private final AntiEntropy antiEntropy;
-    private final Redelivery redelivery;
+    private final HintedHandoff hintedHandoff;
     private final OpenPromises openPromises;
     private final Cleanup cleanup;
     private final TombstonePurge tombstones;
@@ -85,7 +85,7 @@ public final class Repair implements Subsystem {
         TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
                 node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
         antiEntropy = new AntiEntropy(settings, ports, storage::walk, host.buckets(), membership::ring);
-        redelivery = new Redelivery(
+        hintedHandoff = new HintedHandoff(
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
         openPromises = new OpenPromises(ports.scheduler(), host.paxos().proposer()::rewrite);
         cleanup = new Cleanup(settings, ports, this::confirmedRecords, this::giveAway, membership::layout);
@@ -158,7 +158,7 @@ public final class Repair implements Subsystem {
     public List<TopologyListener> listeners() {
         return List.of(antiEntropy, cleanup, (after, before, now) -> after.departed().stream()
                 .filter(id -> !after.isReplica(id))
-                .forEach(redelivery::forget));
+                .forEach(hintedHandoff::forget));
     }
 
     /** Answers a member, this node included, as {@link PurgeRequest} says. */
@@ -171,7 +171,7 @@ public final class Repair implements Subsystem {
     private List<Boolean> unlessHinted(PurgeRequest request, List<Boolean> answers) {
         return IntStream.range(0, answers.size())
                 .mapToObj(at -> answers.get(at)
-                        && !redelivery.mayDeliverValue(
+                        && !hintedHandoff.mayDeliverValue(
                                 request.tombstones().get(at).key()))
                 .toList();
     }
@@ -217,8 +217,8 @@ public final class Repair implements Subsystem {
         return forgetting.waiting();
     }
 
-    public Redelivery redelivery() {
-        return redelivery;
+    public HintedHandoff hintedHandoff() {
+        return hintedHandoff;
     }
 
     public AntiEntropy antiEntropy() {

@@ -48,7 +48,7 @@ final class Bounds {
                 // What its full disk took back is kept whatever the setting.
                 continue;
             }
-            int waiting = coordinator.repair().redelivery().waiting(other.id());
+            int waiting = coordinator.repair().hintedHandoff().waiting(other.id());
             require(
                     waiting <= cluster.settings().hintRecords(),
                     node.id() + " keeps " + waiting + " records for " + other.id());

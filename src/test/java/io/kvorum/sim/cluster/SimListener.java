@@ -126,12 +126,12 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void redelivered(String to) {
+    public void hintsDelivered(String to) {
         saw("redelivered");
     }
 
     @Override
-    public void redeliveryDropped(String to) {
+    public void hintDropped(String to) {
         saw("redelivery dropped");
     }
 

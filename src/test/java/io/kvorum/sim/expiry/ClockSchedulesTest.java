@@ -310,10 +310,10 @@ class ClockSchedulesTest {
 
         pass(20);
 
-        assertThat(c.process().coordinator().repair().redelivery().waiting(b.id()))
+        assertThat(c.process().coordinator().repair().hintedHandoff().waiting(b.id()))
                 .isOne();
         c.clock().skew(0);
-        until(() -> c.process().coordinator().repair().redelivery().waiting(b.id()) == 0);
+        until(() -> c.process().coordinator().repair().hintedHandoff().waiting(b.id()) == 0);
     }
 
     /** As an earlier version with a wrong clock has left it on one disk. */

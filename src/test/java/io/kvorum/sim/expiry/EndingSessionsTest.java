@@ -120,7 +120,7 @@ class EndingSessionsTest {
         cluster.time().run(120 * SECOND);
         assertThat(cluster.nodes().subList(0, 2)).allSatisfy(any -> {
             assertThat(any.process().storage().keyCount()).isZero();
-            assertThat(any.process().coordinator().repair().redelivery().waiting("node3"))
+            assertThat(any.process().coordinator().repair().hintedHandoff().waiting("node3"))
                     .isZero();
         });
     }

@@ -115,7 +115,7 @@ class ReservedPurgeSchedulesTest {
         c.kill();
         script.call(x, Asked.create("x").lasting(5_000));
         Versioned written = script.held(a);
-        assertThat(x.process().coordinator().repair().redelivery().waiting(c.id()))
+        assertThat(x.process().coordinator().repair().hintedHandoff().waiting(c.id()))
                 .isOne();
 
         script.pass(5_000 + 2 * SimSettings.MAX_SKEW_MILLIS - 1_000);
@@ -124,7 +124,7 @@ class ReservedPurgeSchedulesTest {
 
         assertThat(List.of(script.held(a), script.held(b))).containsOnly(ReservedKeys.withoutValue(written));
         assertThat(script.held(a).values()).isEmpty();
-        assertThat(x.process().coordinator().repair().redelivery().waiting(c.id()))
+        assertThat(x.process().coordinator().repair().hintedHandoff().waiting(c.id()))
                 .isZero();
         script.start(c);
         assertPurgedWithin(PURGED_MILLIS);

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * write that others have. It is a help, not a promise: its room is bounded ({@code
  * limits.hintRecords}), and a restart forgets it. {@link AntiEntropy} finds what it dropped.
  */
-public final class Redelivery implements Hints {
+public final class HintedHandoff implements Hints {
     /** Bytes of records kept for each peer: what counts for small records is their number, for large ones this. */
     static final long MAX_BYTES = 64L << 20;
 
@@ -57,7 +57,7 @@ public final class Redelivery implements Hints {
      * @param backoff how long to wait before each further attempt at a peer
      * @param whenDropped told of the node for which there was no room for a record
      */
-    public Redelivery(
+    public HintedHandoff(
             ReplicationSettings settings,
             ReplicationPorts ports,
             Predicate<String> isMember,
@@ -174,7 +174,7 @@ public final class Redelivery implements Hints {
             remove(record);
             // What has ended nobody misses.
             if (!isForgettable(record)) {
-                ports.listener().redeliveryDropped(node);
+                ports.listener().hintDropped(node);
                 whenDropped.accept(node);
             }
         }
@@ -273,13 +273,13 @@ public final class Redelivery implements Hints {
             // A round takes over what a promise keeps out, see OpenPromises.
             if (failure == null || ReplicaFailures.isReserved(failure)) {
                 if (remove(record)) {
-                    ports.listener().redelivered(node);
+                    ports.listener().hintsDelivered(node);
                 }
                 return Future.succeededFuture();
             }
             if (!ReplicaFailures.isForLater(failure)) {
                 if (remove(record)) {
-                    ports.listener().redeliveryDropped(node);
+                    ports.listener().hintDropped(node);
                 }
                 return Future.succeededFuture();
             }

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class RedeliveryTest {
+class HintedHandoffTest {
     private static final long FIRST_WAIT = 50;
     private static final long LONGEST_WAIT = 400;
 
@@ -34,23 +34,23 @@ class RedeliveryTest {
     private final Record second = Versions.after(first, "node1@a", 2_000, "second");
     private long readBytes = Long.MAX_VALUE;
 
-    private Redelivery redelivery(int capacity) {
-        return redelivery(capacity, Retention.FOR_EVER);
+    private HintedHandoff hintedHandoff(int capacity) {
+        return hintedHandoff(capacity, Retention.FOR_EVER);
     }
 
-    private Redelivery redelivery(int capacity, Retention retention) {
+    private HintedHandoff hintedHandoff(int capacity, Retention retention) {
         ReplicationSettings settings = new ReplicationSettings(
                 "node1", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, capacity, () -> readBytes, retention);
         // Without randomness a wait is half of the longest: 50, 100, 200, 400, 400 ...
         Backoff backoff = new Backoff(100, 800, () -> 0);
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), events);
-        return new Redelivery(settings, ports, members::contains, backoff, dropped::add);
+        return new HintedHandoff(settings, ports, members::contains, backoff, dropped::add);
     }
 
     @Test
     void missed_record_is_delivered_after_a_first_wait() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT - 1);
         assertThat(replicas.storedAt()).isEmpty();
         time.advance(1);
@@ -58,7 +58,7 @@ class RedeliveryTest {
 
         replicas.ack("node2");
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("redelivered node2");
         assertThat(time.timers()).isZero();
     }
@@ -66,7 +66,7 @@ class RedeliveryTest {
     @Test
     void hint_that_a_round_takes_over_does_not_count_as_dropped() {
         replicas.refuseAtOnce("node2", FailureCode.KEY_RESERVED);
-        redelivery(10).add("node2", first);
+        hintedHandoff(10).add("node2", first);
 
         time.advance(FIRST_WAIT);
 
@@ -76,36 +76,36 @@ class RedeliveryTest {
     /** Nobody else knows that it lacks them. */
     @Test
     void what_this_node_itself_missed_is_kept_where_nothing_is_kept_for_others() {
-        Redelivery redelivery = redelivery(0);
-        redelivery.add("node1", first);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(0);
+        hintedHandoff.add("node1", first);
+        hintedHandoff.add("node2", first);
 
-        assertThat(redelivery.waiting("node1")).isEqualTo(1);
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node1")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(dropped).containsExactly("node2");
     }
 
     @Test
     void record_that_a_tombstone_may_have_superseded_and_left_is_not_delivered() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100, 0));
-        redelivery.add("node2", Versions.first("old", "node1@a", now - 50_000, "v"));
-        redelivery.add("node2", Versions.first("young", "node1@a", now - 49_000, "v"));
-        redelivery.add("node2", Versions.first("deleted", "node1@a", now - 50_000, null));
+        HintedHandoff hintedHandoff = hintedHandoff(10, new Retention(100_000, 1_000, 100, 0));
+        hintedHandoff.add("node2", Versions.first("old", "node1@a", now - 50_000, "v"));
+        hintedHandoff.add("node2", Versions.first("young", "node1@a", now - 49_000, "v"));
+        hintedHandoff.add("node2", Versions.first("deleted", "node1@a", now - 50_000, null));
         replicas.ackAtOnce("node2");
 
         time.advance(LONGEST_WAIT);
 
         assertThat(replicas.stores()).extracting(call -> call.item().key()).containsExactly("young", "deleted");
         assertThat(dropped).containsExactly("node2");
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
     }
 
     @Test
     void old_value_is_not_delivered_beside_a_young_one_either() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(10, new Retention(100_000, 1_000, 100, 0));
-        redelivery.add(
+        HintedHandoff hintedHandoff = hintedHandoff(10, new Retention(100_000, 1_000, 100, 0));
+        hintedHandoff.add(
                 "node2",
                 Versions.beside(
                         Versions.first("key", "node1@a", now - 50_000, "old"),
@@ -121,23 +121,23 @@ class RedeliveryTest {
     @Test
     void what_has_ended_takes_no_room_and_is_missed_by_nobody() {
         long now = time.clock().wallMillis();
-        Redelivery redelivery = redelivery(3, new Retention(0, 0, 100, 0));
+        HintedHandoff hintedHandoff = hintedHandoff(3, new Retention(0, 0, 100, 0));
         replicas.markDown("node2");
         for (int i = 0; i < 3; i++) {
-            redelivery.add("node2", Versions.ending("session" + i, "node1@a", now, "v", 1_000));
+            hintedHandoff.add("node2", Versions.ending("session" + i, "node1@a", now, "v", 1_000));
         }
-        redelivery.add("node2", Versions.ending("long", "node1@a", now, "v", 100_000));
+        hintedHandoff.add("node2", Versions.ending("long", "node1@a", now, "v", 100_000));
         assertThat(dropped).containsExactly("node2");
 
         time.advance(1_100 + LONGEST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         assertThat(dropped).containsExactly("node2");
     }
 
     @Test
     void waits_grow_to_a_limit_while_the_replica_fails() {
-        redelivery(10).add("node2", first);
+        hintedHandoff(10).add("node2", first);
         replicas.refuseAtOnce("node2", FailureCode.OUTCOME_UNKNOWN);
         List<Integer> callsByThen = new ArrayList<>();
         for (long wait : List.of(FIRST_WAIT, 100L, 200L, 400L, 400L, 400L)) {
@@ -152,27 +152,27 @@ class RedeliveryTest {
 
     @Test
     void success_makes_the_waits_short_again() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         replicas.refuseAtOnce("node2", FailureCode.UNAVAILABLE);
         time.advance(10_000);
         replicas.ackAtOnce("node2");
         time.advance(LONGEST_WAIT);
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
 
-        redelivery.add("node2", second);
+        hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
     }
 
     @Test
     void two_records_of_a_key_become_their_merge() {
         Record concurrent = Versions.first("key", "node3@c", 3_000, "concurrent");
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", concurrent);
-        redelivery.add("node2", second);
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", concurrent);
+        hintedHandoff.add("node2", second);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         time.advance(FIRST_WAIT);
 
         assertThat(replicas.stores()).extracting(Call::item).containsExactly(Versions.merged(concurrent, second));
@@ -180,9 +180,9 @@ class RedeliveryTest {
 
     @Test
     void later_record_that_knows_the_earlier_is_kept_as_it_is() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
-        redelivery.add("node2", second);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
+        hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
         assertThat(replicas.stores().get(0).item()).isSameAs(second);
@@ -190,12 +190,12 @@ class RedeliveryTest {
 
     @Test
     void record_added_while_its_older_version_is_delivered_is_not_lost() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT);
-        redelivery.add("node2", second);
+        hintedHandoff.add("node2", second);
         replicas.ack("node2");
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         time.advance(FIRST_WAIT);
 
         assertThat(replicas.stores()).extracting(Call::item).containsExactly(first, second);
@@ -203,39 +203,39 @@ class RedeliveryTest {
 
     @Test
     void refusal_of_an_older_version_does_not_drop_the_newer() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT);
-        redelivery.add("node2", second);
+        hintedHandoff.add("node2", second);
         replicas.failStore("node2", FailureCode.TOO_LARGE);
 
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         assertThat(events.all()).isEmpty();
     }
 
     @Test
     void replica_whose_clock_is_behind_gets_the_record_when_it_is_right() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         replicas.refuseAtOnce("node2", FailureCode.CLOCK_SKEW);
         time.advance(10_000);
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
 
         replicas.ackAtOnce("node2");
         time.advance(LONGEST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("redelivered node2");
     }
 
     @Test
     void record_that_the_replica_refuses_for_good_is_dropped_and_counted() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT);
         replicas.failStore("node2", FailureCode.TOO_LARGE);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("dropped node2");
         assertThat(dropped).as("comparing would not help").isEmpty();
         assertThat(time.timers()).isZero();
@@ -243,11 +243,11 @@ class RedeliveryTest {
 
     @Test
     void eldest_record_is_dropped_and_counted_when_there_is_no_room() {
-        Redelivery redelivery = redelivery(2);
+        HintedHandoff hintedHandoff = hintedHandoff(2);
         for (String key : List.of("a", "b", "c")) {
-            redelivery.add("node2", Versions.first(key, "node1@a", 1_000, "value"));
+            hintedHandoff.add("node2", Versions.first(key, "node1@a", 1_000, "value"));
         }
-        redelivery.add("node3", first);
+        hintedHandoff.add("node3", first);
 
         assertThat(events.all()).containsExactly("dropped node2");
         assertThat(dropped).containsExactly("node2");
@@ -257,44 +257,44 @@ class RedeliveryTest {
 
     @Test
     void room_for_no_record_drops_every_one() {
-        Redelivery redelivery = redelivery(0);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(0);
+        hintedHandoff.add("node2", first);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("dropped node2");
         assertThat(time.timers()).isZero();
     }
 
     @Test
     void large_records_are_bounded_by_their_bytes() {
-        Redelivery redelivery = redelivery(10_000);
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
         String large = "x".repeat(8 << 20);
         for (int i = 0; i < 10; i++) {
             Record record = Versions.first("key-" + i, "node1@a", 1_000, large);
-            redelivery.add("node2", record);
-            redelivery.add("node2", record);
+            hintedHandoff.add("node2", record);
+            hintedHandoff.add("node2", record);
         }
 
-        assertThat(redelivery.waiting("node2")).isEqualTo(7);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(7);
         assertThat(events.count("dropped node2")).isEqualTo(3);
     }
 
     @Test
     void a_node_whose_heap_is_full_keeps_fewer_bytes() {
-        Redelivery redelivery = redelivery(10_000);
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
         readBytes = 0;
         for (int i = 0; i < 10; i++) {
-            redelivery.add("node2", Versions.first("key-" + i, "node1@a", 1_000, "x".repeat(1 << 20)));
+            hintedHandoff.add("node2", Versions.first("key-" + i, "node1@a", 1_000, "x".repeat(1 << 20)));
         }
 
-        assertThat(redelivery.waiting("node2")).isEqualTo(7);
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(7);
     }
 
     @Test
     void nothing_is_sent_while_the_replica_is_known_to_be_down() {
-        Redelivery redelivery = redelivery(10);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
         replicas.markDown("node2");
-        redelivery.add("node2", first);
+        hintedHandoff.add("node2", first);
         time.advance(60_000);
         assertThat(replicas.storedAt()).isEmpty();
 
@@ -302,30 +302,30 @@ class RedeliveryTest {
         replicas.ackAtOnce("node2");
         time.advance(LONGEST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(time.timers()).isZero();
     }
 
     @Test
     void replicas_are_delivered_to_independently() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
-        redelivery.add("node3", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
+        hintedHandoff.add("node3", first);
         replicas.refuseAtOnce("node2", FailureCode.UNAVAILABLE);
         replicas.ackAtOnce("node3");
         time.advance(FIRST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isEqualTo(1);
-        assertThat(redelivery.waiting("node3")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.waiting("node3")).isZero();
     }
 
     @Test
     void records_that_fail_again_and_again_do_not_keep_the_others_from_their_turn() {
-        Redelivery redelivery = redelivery(1_000);
+        HintedHandoff hintedHandoff = hintedHandoff(1_000);
         for (int i = 0; i < 128; i++) {
-            redelivery.add("node2", Versions.first("failing-" + i, "node1@a", 1_000, "value"));
+            hintedHandoff.add("node2", Versions.first("failing-" + i, "node1@a", 1_000, "value"));
         }
-        redelivery.add("node2", first);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT);
         assertThat(replicas.stores()).hasSize(128);
         replicas.failStore("node2", FailureCode.OUTCOME_UNKNOWN);
@@ -336,23 +336,23 @@ class RedeliveryTest {
 
     @Test
     void many_records_are_delivered_in_rounds_until_none_is_left() {
-        Redelivery redelivery = redelivery(1_000);
+        HintedHandoff hintedHandoff = hintedHandoff(1_000);
         for (int i = 0; i < 500; i++) {
-            redelivery.add("node2", Versions.first("key-" + i, "node1@a", 1_000, "value"));
+            hintedHandoff.add("node2", Versions.first("key-" + i, "node1@a", 1_000, "value"));
         }
         replicas.ackAtOnce("node2");
         time.advance(4 * FIRST_WAIT);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(replicas.stores()).hasSize(500);
     }
 
     @Test
     void forgotten_node_gets_nothing_more_even_from_a_round_under_way() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         time.advance(FIRST_WAIT);
-        redelivery.forget("node2");
+        hintedHandoff.forget("node2");
         replicas.failStore("node2", FailureCode.TOO_LARGE);
         time.advance(60_000);
 
@@ -363,33 +363,33 @@ class RedeliveryTest {
 
     @Test
     void write_under_way_when_a_node_left_adds_nothing_for_it() {
-        Redelivery redelivery = redelivery(10);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
         members.remove("node2");
-        redelivery.forget("node2");
-        redelivery.add("node2", first);
+        hintedHandoff.forget("node2");
+        hintedHandoff.add("node2", first);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(time.timers()).isZero();
     }
 
     @Test
     void node_that_left_stops_its_own_delivery() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
         members.remove("node2");
         time.advance(60_000);
 
-        assertThat(redelivery.waiting("node2")).isZero();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(replicas.storedAt()).isEmpty();
         assertThat(time.timers()).isZero();
     }
 
     @Test
     void node_that_came_back_is_delivered_to_again() {
-        Redelivery redelivery = redelivery(10);
-        redelivery.add("node2", first);
-        redelivery.forget("node2");
-        redelivery.add("node2", second);
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        hintedHandoff.add("node2", first);
+        hintedHandoff.forget("node2");
+        hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
         assertThat(replicas.stores()).extracting(Call::item).containsExactly(second);
