@@ -48,7 +48,7 @@ final class ClockMutants {
                     .in(REQUESTS, "clocks.requireNotAhead();", "")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("wrong-clock-forgets", "A node with a wrong clock removes records that have ended.")
-                    .in("replication/repair/Forgetting.java", " || !" + CONFIRMED, "")
+                    .in("replication/repair/ExpiredRecordPurge.java", " || !" + CONFIRMED, "")
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-purges", "A node with a wrong clock removes tombstones.")

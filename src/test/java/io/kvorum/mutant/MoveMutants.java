@@ -199,7 +199,7 @@ final class MoveMutants {
             Mutant.of(
                             "forgetting-during-a-move",
                             "Ended values are forgotten during a move, without a question to the newcomers.")
-                    .in("replication/repair/Forgetting.java", " || layout.get().isMoving()", "")
+                    .in("replication/repair/ExpiredRecordPurge.java", " || layout.get().isMoving()", "")
                     .caughtByTest(
                             RECORDS + "ended_value_is_forgotten_only_after_the_move", "the move must outlast a value"),
             Mutant.of(

@@ -173,8 +173,8 @@ final class QuorumMutants {
             Mutant.of(
                             "forgotten-unasked",
                             "A record of what has ended goes although nobody else can tell what it replaced.")
-                    .in("replication/repair/Forgetting.java", "spec.n() - spec.w() + 1)", "1)")
-                    .caughtByTest("replication.repair.ForgettingTest", NOTHING_ENDS),
+                    .in("replication/repair/ExpiredRecordPurge.java", "spec.n() - spec.w() + 1)", "1)")
+                    .caughtByTest("replication.repair.ExpiredRecordPurgeTest", NOTHING_ENDS),
             Mutant.of(
                             "replaced-value-not-remembered",
                             "Nobody remembers that a value which ends replaced one that lasts.")

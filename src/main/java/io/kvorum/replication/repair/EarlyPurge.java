@@ -31,7 +31,7 @@ final class EarlyPurge {
 
     void start() {
         if (settings.retention().isLimited() && !stopped) {
-            next = ports.scheduler().after(Forgetting.EVERY_MILLIS, this::check);
+            next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::check);
         }
     }
 

@@ -43,7 +43,7 @@ final class ExpiredValueSweep {
 
     /** Begins to look for such values; to be called once. */
     void start() {
-        later(Forgetting.EVERY_MILLIS, null);
+        later(ExpiredRecordPurge.EVERY_MILLIS, null);
     }
 
     /** Frees nothing more. */

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 
 /** The entry to this folder: all background work that brings replicas together or removes records. */
 public final class Repair implements Subsystem {
-    /** {@link Forgetting} removes most plain records whole, which needs no write, so it gets the first turn. */
-    private static final long PLAIN_SWEEP_DELAY_MILLIS = Forgetting.EVERY_MILLIS * 3 / 2;
+    /** {@link ExpiredRecordPurge} removes most plain records whole, which needs no write, so it gets the first turn. */
+    private static final long PLAIN_SWEEP_DELAY_MILLIS = ExpiredRecordPurge.EVERY_MILLIS * 3 / 2;
 
     private static final String UNCONFIRMED = "The node has not yet confirmed that its data is complete";
 
@@ -39,7 +39,7 @@ public final class Repair implements Subsystem {
     private final OpenPromises openPromises;
     private final Cleanup cleanup;
     private final TombstonePurge tombstones;
-    private final Forgetting forgetting;
+    private final ExpiredRecordPurge expiredRecordPurge;
     private final List<ExpiredValueSweep> sweeps;
     private final EarlyPurge earlyPurge;
     private final IncarnationAdvance advance;
@@ -91,7 +91,7 @@ public final class Repair implements Subsystem {
         cleanup = new Cleanup(settings, ports, this::confirmedRecords, this::giveAway, membership::layout);
         tombstones = new TombstonePurge(
                 settings, ports, storage::tombstones, all, statuses::unverifiedMembers, membership::layout);
-        forgetting = new Forgetting(
+        expiredRecordPurge = new ExpiredRecordPurge(
                 settings, ports, until -> storage.ended(Ended.RECORDS, until), storage::forget, membership::layout);
         earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
         advance = new IncarnationAdvance(ports, host.members(), storage);
@@ -132,7 +132,7 @@ public final class Repair implements Subsystem {
         antiEntropy.start();
         cleanup.start();
         tombstones.start();
-        forgetting.start();
+        expiredRecordPurge.start();
         sweeps.forEach(ExpiredValueSweep::start);
         reservedKeys.start();
         earlyPurge.start();
@@ -145,7 +145,7 @@ public final class Repair implements Subsystem {
         antiEntropy.stop();
         cleanup.stop();
         tombstones.stop();
-        forgetting.stop();
+        expiredRecordPurge.stop();
         sweeps.forEach(ExpiredValueSweep::stop);
         reservedKeys.stop();
         earlyPurge.stop();
@@ -214,7 +214,7 @@ public final class Repair implements Subsystem {
 
     /** Records that have ended and are still here. Callable from any thread. */
     public long endedRecords() {
-        return forgetting.waiting();
+        return expiredRecordPurge.waiting();
     }
 
     public HintedHandoff hintedHandoff() {

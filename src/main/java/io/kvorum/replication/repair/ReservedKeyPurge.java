@@ -80,7 +80,7 @@ final class ReservedKeyPurge {
     /** Begins to look for such keys, unless tombstones are kept for ever; to be called once. */
     void start() {
         if (settings.retention().isLimited()) {
-            next = ports.scheduler().after(Forgetting.EVERY_MILLIS, this::begin);
+            next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::begin);
         }
     }
 

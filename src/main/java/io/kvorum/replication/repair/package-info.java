@@ -1,6 +1,6 @@
 /**
  * Background work that brings replicas together and removes records. Begin at {@code Repair}. A replica that missed a write gets it as
- * a hint ({@code HintedHandoff}), or else by a comparison ({@code AntiEntropy}). {@code Cleanup}, {@code Forgetting} and {@code
+ * a hint ({@code HintedHandoff}), or else by a comparison ({@code AntiEntropy}). {@code Cleanup}, {@code ExpiredRecordPurge} and {@code
  * TombstonePurge} remove records that others have taken over, that have expired, or that are old tombstones. The steps of a removal:
  *
  * <ol>

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * One key on its replicas, whose calls get lost, come late or never, and whose clocks differ: whatever is forgotten when, no read that hears
  * enough replicas shows what an acknowledged write had replaced, or misses one that lasts.
  */
-class ForgettingRulesTest {
+class ExpiredRecordRulesTest {
     private static final String KEY = "k";
     private static final int SKEW = 10;
     private static final int CASES = 600;

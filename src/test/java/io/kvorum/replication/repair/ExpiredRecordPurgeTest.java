@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Node1 holds sessions, as the others do. */
-class ForgettingTest {
+class ExpiredRecordPurgeTest {
     private static final int KEYS = 300;
     private static final long TTL = 60_000;
     private static final long SKEW = 2_000;
@@ -34,7 +34,7 @@ class ForgettingTest {
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3");
     private final Map<String, Record> own = nodes.held.get("node1");
     private Ring ring = Rings.of(1, MEMBERS, 8);
-    private final Forgetting forgetting = new Forgetting(
+    private final ExpiredRecordPurge expiredRecordPurge = new ExpiredRecordPurge(
             new ReplicationSettings(
                     "node1",
                     ConflictPolicy.LWW,
@@ -72,23 +72,23 @@ class ForgettingTest {
     void ended_records_go_although_a_replica_is_dead_and_not_before_all_clocks_agree() {
         sessions("node1", "node2", "node3");
         nodes.failing.put("node3", FailureCode.UNAVAILABLE);
-        forgetting.start();
+        expiredRecordPurge.start();
 
         time.advance(TTL + SKEW - 1);
         assertThat(own).hasSize(KEYS);
-        time.advance(2 * Forgetting.EVERY_MILLIS);
+        time.advance(2 * ExpiredRecordPurge.EVERY_MILLIS);
 
         assertThat(own).isEmpty();
         assertThat(events.count("forgotten")).isEqualTo(KEYS);
-        assertThat(forgetting.waiting()).isZero();
+        assertThat(expiredRecordPurge.waiting()).isZero();
     }
 
     @Test
     void ended_records_go_although_others_have_forgotten_theirs() {
         sessions("node1");
-        forgetting.start();
+        expiredRecordPurge.start();
 
-        time.advance(TTL + SKEW + 2 * Forgetting.EVERY_MILLIS);
+        time.advance(TTL + SKEW + 2 * ExpiredRecordPurge.EVERY_MILLIS);
 
         assertThat(own).isEmpty();
     }
@@ -97,12 +97,12 @@ class ForgettingTest {
     void node_that_has_left_keeps_its_records_until_it_is_a_member_again() {
         sessions("node1");
         ring = Rings.of(2, List.of("node2", "node3"), 8);
-        forgetting.start();
+        expiredRecordPurge.start();
 
         time.advance(10 * TTL);
         assertThat(own).hasSize(KEYS);
         ring = Rings.of(3, MEMBERS, 8);
-        time.advance(2 * Forgetting.EVERY_MILLIS);
+        time.advance(2 * ExpiredRecordPurge.EVERY_MILLIS);
 
         assertThat(own).isEmpty();
     }
@@ -112,16 +112,16 @@ class ForgettingTest {
         sessions("node1", "node2", "node3");
         nodes.failing.put("node2", FailureCode.NOT_READY);
         nodes.failing.put("node3", FailureCode.UNAVAILABLE);
-        forgetting.start();
+        expiredRecordPurge.start();
 
         time.advance(10 * TTL);
         assertThat(own).hasSize(KEYS);
-        assertThat(forgetting.waiting()).isEqualTo(KEYS);
+        assertThat(expiredRecordPurge.waiting()).isEqualTo(KEYS);
         nodes.failing.clear();
-        time.advance(2 * Forgetting.EVERY_MILLIS);
+        time.advance(2 * ExpiredRecordPurge.EVERY_MILLIS);
 
         assertThat(own).isEmpty();
-        assertThat(forgetting.waiting()).isZero();
+        assertThat(expiredRecordPurge.waiting()).isZero();
     }
 
     @Test
@@ -131,7 +131,7 @@ class ForgettingTest {
         nodes.put("node1", session);
         nodes.put("node2", Versions.merged(lasting, session));
         nodes.failing.put("node3", FailureCode.UNAVAILABLE);
-        forgetting.start();
+        expiredRecordPurge.start();
 
         time.advance(10 * TTL);
 

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  *
  * <p>Other records go as tombstones do, see {@link TombstonePurge}. Used on the coordinator's loop.
  */
-public final class Forgetting {
+public final class ExpiredRecordPurge {
     static final long EVERY_MILLIS = 10_000;
 
     private final ReplicationSettings settings;
@@ -49,7 +49,7 @@ public final class Forgetting {
      * @param forget takes a record out of this node's storage unless it has changed; yields whether it did
      * @param layout the one in force
      */
-    public Forgetting(
+    public ExpiredRecordPurge(
             ReplicationSettings settings,
             ReplicationPorts ports,
             LongFunction<RecordWalk> ended,
