@@ -14,7 +14,7 @@ import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ContextToken;
@@ -50,11 +50,11 @@ public sealed interface StorageMessages {
      * @param repeated the write that brought the value
      * @param context what was seen of the key with it
      */
-    public record ChangeEnd(
+    public record ChangeExpiry(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry)
             implements StorageMessages, AboutKey<Appended> {}
 
-    /** A {@link Write} or {@link ChangeEnd} that is refused if its caller has given up by the time the store gets to it. */
+    /** A {@link Write} or {@link ChangeExpiry} that is refused if its caller has given up by the time the store gets to it. */
     public record UnlessAbandoned(AboutKey<Appended> write, Abandonment abandonment)
             implements StorageMessages, AboutKey<Appended> {
         @Override
@@ -187,7 +187,7 @@ public sealed interface StorageMessages {
      * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
      * @param cursor null at first, and then the cursor of the slice before
      */
-    public record NextEnded(Ended kind, long untilMillis, Predicate<String> wanted, String cursor)
+    public record NextExpired(Expired kind, long untilMillis, Predicate<String> wanted, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
     /**
@@ -232,7 +232,7 @@ public sealed interface StorageMessages {
     public record PurgeReserved(ReservedPurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
 
     /** See {@link io.kvorum.replication.repair.ReservedRecords#dropExpiredValues}. */
-    public record DropExpiredValues(Ended kind, long untilMillis, String cursor)
+    public record DropExpiredValues(Expired kind, long untilMillis, String cursor)
             implements StorageMessages, AboutNode<String> {}
 
     /** Ask for the number of the log's last group commit. */

@@ -58,7 +58,7 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
      * Whether the record says nothing but that its key was deleted, or that its values have ended, and was written or promised long enough ago.
      * Attributes of the key that this build does not know say more, and for how long they are needed only those know who write them.
      */
-    public boolean hasEnded(Record record, long wallMillis) {
+    public boolean hasExpired(Record record, long wallMillis) {
         return isLimited()
                 && wallMillis - record.versioned().latest().millis() >= keepMillis
                 && !holdsValue(record, wallMillis)
@@ -79,7 +79,7 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     }
 
     /** Whether another node may be right that a tombstone of that time has been kept for long enough: clocks differ. */
-    public boolean mayHaveEnded(long deletedMillis, long wallMillis) {
+    public boolean mayHaveExpired(long deletedMillis, long wallMillis) {
         return isLimited() && wallMillis - deletedMillis >= keepMillis - underWayMillis;
     }
 

@@ -119,7 +119,7 @@ final class WritePath {
         if (request.keepsExpiry()) {
             return seen(request).compose(seen -> toReplicas(request.expiringWith(seen.versioned()), quorum, asOf));
         }
-        if (request.changesEnd()) {
+        if (request.changesExpiry()) {
             return seen(request)
                     .compose(seen -> settings.needsPaxos(seen.versioned())
                             ? rounds.write(request, replicas)
@@ -189,7 +189,7 @@ final class WritePath {
         if (request.keepsExpiry()) {
             return "Cannot apply ttl=keep because the key's current expiry could not be read. ";
         }
-        return request.changesEnd()
+        return request.changesExpiry()
                 ? "Cannot change the expiry because the key's current value could not be read. "
                 : "Cannot delete the key because its current value could not be read. ";
     }

@@ -16,6 +16,6 @@ public record ReadAnswer(String key, Versioned versioned, Evidence evidence) {
 
     /** The same as a client is shown it at this time, see {@link Versioned#shownAt}. */
     public ReadAnswer shownAt(long nowMillis) {
-        return versioned.hasEnded(nowMillis) ? new ReadAnswer(key, versioned.shownAt(nowMillis), evidence) : this;
+        return versioned.hasExpired(nowMillis) ? new ReadAnswer(key, versioned.shownAt(nowMillis), evidence) : this;
     }
 }

@@ -25,7 +25,7 @@ public record WriteAnswer(String key, Versioned versioned, HybridTimestamp times
 
     /** The same as a client is shown it at this time, see {@link Versioned#shownAt}. */
     public WriteAnswer shownAt(long nowMillis) {
-        return versioned.hasEnded(nowMillis)
+        return versioned.hasExpired(nowMillis)
                 ? new WriteAnswer(key, versioned.shownAt(nowMillis), timestamp, evidence)
                 : this;
     }

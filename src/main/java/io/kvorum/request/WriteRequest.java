@@ -198,12 +198,12 @@ public record WriteRequest(
 
     /** Whether what it writes or answers is made from the value that stands. */
     public boolean dependsOnValue() {
-        return changesEnd() || keepsExpiry() || isAdd() || isTake();
+        return changesExpiry() || keepsExpiry() || isAdd() || isTake();
     }
 
     /** Whether it writes anything to a key with this value, which is null when there is none. Not for adds. */
     public boolean changes(Sibling valueOrNull) {
-        return holdsFor(valueOrNull) && (valueOrNull != null || !(changesEnd() || isTake()));
+        return holdsFor(valueOrNull) && (valueOrNull != null || !(changesExpiry() || isTake()));
     }
 
     /** Whether its conditions hold for the key's value, which is null when there is none. */
@@ -224,12 +224,12 @@ public record WriteRequest(
     }
 
     /** Whether it changes only when the value ends, whatever that is. */
-    public boolean changesEnd() {
+    public boolean changesExpiry() {
         return value == null && expiry() != null && !isAdd();
     }
 
     /**
-     * The same request, which {@link #changesEnd}, with the value that it is about.
+     * The same request, which {@link #changesExpiry}, with the value that it is about.
      *
      * @param seen the state of the key in which the value is
      */

@@ -194,7 +194,7 @@ public final class Versioned {
     }
 
     /** Whether a value has ended at this time, which nobody is shown any more. */
-    public boolean hasEnded(long nowMillis) {
+    public boolean hasExpired(long nowMillis) {
         for (Sibling sibling : siblings) {
             if (sibling.isOver(nowMillis)) {
                 return true;
@@ -208,7 +208,7 @@ public final class Versioned {
      * are. Never to be stored.
      */
     public Versioned shownAt(long nowMillis) {
-        return hasEnded(nowMillis)
+        return hasExpired(nowMillis)
                 ? new Versioned(
                         context,
                         siblings.stream()

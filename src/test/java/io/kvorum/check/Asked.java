@@ -60,7 +60,7 @@ public record Asked(Verb verb, String value, boolean ifAbsent, String ifMatch, l
         return new Asked(Verb.DELETE, null, false, etag, 0);
     }
 
-    public static Asked changeEnd(String etag, long ttlMillis) {
+    public static Asked changeExpiry(String etag, long ttlMillis) {
         return new Asked(Verb.PATCH, null, false, etag, ttlMillis);
     }
 

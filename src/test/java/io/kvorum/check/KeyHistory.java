@@ -171,7 +171,7 @@ final class KeyHistory {
         return forgetful
                 && operations.stream()
                         .anyMatch(other ->
-                                other.hasEnded(now) && (other == operation || mayHaveReplaced(other, operation)));
+                                other.hasExpired(now) && (other == operation || mayHaveReplaced(other, operation)));
     }
 
     private boolean mayHaveReplaced(Operation later, Operation earlier) {

@@ -79,7 +79,7 @@ final class Operation {
     }
 
     /** Whether nothing of it is to be seen any more, as far as its client knows. */
-    boolean hasEnded(long nowMillis) {
+    boolean hasExpired(long nowMillis) {
         return value == null || (ttlMillis > 0 && (timestamp == null || timestamp.millis() + ttlMillis <= nowMillis));
     }
 

@@ -146,7 +146,7 @@ class PorcupineTest {
     @Test
     void change_of_the_end_changes_the_value() {
         call(Asked.create("a").lasting(1_000), written("A"));
-        call(Asked.changeEnd("A", 0), written("B"));
+        call(Asked.changeExpiry("A", 0), written("B"));
         pass(2_000);
         call(Asked.READ, Told.read("a", "B"));
         assertWrong(Asked.READ, shown("b"));

@@ -87,7 +87,7 @@ public final class Registers {
             case 3 -> Asked.GET;
             case 4 -> Asked.create(value).lasting(ttl);
             case 5, 6 -> seen.etag() == null ? Asked.create(value) : Asked.remove(seen.etag());
-            case 7 -> seen.etag() == null ? Asked.READ : Asked.changeEnd(seen.etag(), ttl);
+            case 7 -> seen.etag() == null ? Asked.READ : Asked.changeExpiry(seen.etag(), ttl);
             case 8, 9, 10 -> add(seen, random).lasting(ttl);
             case 11 -> Asked.TAKE;
             case 12 -> shortLived && seen.etag() == null ? Asked.TAKE : Asked.keepingExpiry(value);

@@ -131,7 +131,7 @@ class KvBusRoutesTest {
 
         JsonObject patch = new JsonObject().put("key", "hello").put("expires", "2030-12-24T20:15:30.123Z");
         assertThat(ask("patch", patch).getString("expires")).isEqualTo("2030-12-24T20:15:30.123Z");
-        assertThat(((WriteRequest) asked).changesEnd()).isTrue();
+        assertThat(((WriteRequest) asked).changesExpiry()).isTrue();
         assertThat(((WriteRequest) asked).expiry()).isEqualTo(Expiry.at(1_924_373_730_123L));
 
         asked = null;

@@ -10,7 +10,7 @@ final class RoomMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("plain-value-not-swept", "Only reserved keys lose their expired values.")
-                    .in("replication/repair/Repair.java", "Ended.PLAIN_VALUES", "Ended.RESERVED_VALUES")
+                    .in("replication/repair/Repair.java", "Expired.PLAIN_VALUES", "Expired.RESERVED_VALUES")
                     .caughtByTest(
                             ROOM + "expired_value_is_freed_whatever_came_before_although_a_member_is_down",
                             "values expire only in clusters that soon purge them too"),
@@ -23,7 +23,7 @@ final class RoomMutants {
                             ROOM + "expired_value_is_freed_whatever_came_before_although_a_member_is_down",
                             "values expire only in clusters that soon purge them too"),
             Mutant.of("receipts-never-stripped", "An idle key keeps all its receipts.")
-                    .in("storage/table/Ended.java", "Receipts.stripped(state)", "state")
+                    .in("storage/table/Expired.java", "Receipts.stripped(state)", "state")
                     .caughtByTest(
                             ROOM + "receipts_are_stripped_once_no_request_can_be_repeated",
                             "mutants are run without conditional writes"),
@@ -121,7 +121,7 @@ final class RoomMutants {
                             ROLLBACK + "copy_that_is_restored_into_a_new_cluster_keeps_its_values",
                             "all disks must be lost"),
             Mutant.of("live-values-among-tombstones", "The purge of tombstones reads every old value that has a TTL.")
-                    .in("storage/disk/IndexFormat.java", "this != FIRST", "this != FIRST && kind != Ended.TOMBSTONES")
+                    .in("storage/disk/IndexFormat.java", "this != FIRST", "this != FIRST && kind != Expired.TOMBSTONES")
                     .caughtByTest(
                             "storage.disk.DiskStoreTest#an_upgrade_resumes_after_a_restart_and_then_lists_and_purges_read_no_values",
                             "it costs work, and breaks no promise"),

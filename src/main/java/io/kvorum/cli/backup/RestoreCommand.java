@@ -226,6 +226,6 @@ public final class RestoreCommand extends ClientCommand {
         if (backup.isIncomplete()) {
             return " (the backup is partial, so some keys may be missing)";
         }
-        return scope.isEmpty() && run.ended() + run.existing() == 0 ? ", the entire backup" : "";
+        return scope.isEmpty() && run.expired() + run.existing() == 0 ? ", the entire backup" : "";
     }
 }

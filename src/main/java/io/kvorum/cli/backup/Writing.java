@@ -31,7 +31,7 @@ public final class Writing {
         return keys(run.keys())
                 + under(prefix)
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
-                + (run.ended() == 0 ? "" : ", skipped " + expired(run.ended()));
+                + (run.expired() == 0 ? "" : ", skipped " + expired(run.expired()));
     }
 
     /** What a dry run of a restore found. */
@@ -42,7 +42,7 @@ public final class Writing {
         return "would restore " + keys(run.keys() + (missingOnly ? 0 : run.existing()))
                 + under(prefix)
                 + (run.existing() == 0 ? "" : existing)
-                + (run.ended() == 0 ? "" : " and skip " + expired(run.ended()));
+                + (run.expired() == 0 ? "" : " and skip " + expired(run.expired()));
     }
 
     private static String expired(long count) {

@@ -39,9 +39,9 @@ final class ProcessTree {
 
     /** Adds new descendants, and removes what has ended. */
     void refresh() {
-        members.removeIf(ProcessTree::hasEnded);
+        members.removeIf(ProcessTree::hasExpired);
         roots().forEach(root -> root.descendants().forEach(members::add));
-        members.removeIf(ProcessTree::hasEnded);
+        members.removeIf(ProcessTree::hasExpired);
     }
 
     /** As {@link #refresh}, but also finds orphans that were never seen. That reads the environment of every process. */
@@ -74,7 +74,7 @@ final class ProcessTree {
     }
 
     /** In a container there may be nobody who reaps orphans. */
-    private static boolean hasEnded(ProcessHandle process) {
+    private static boolean hasExpired(ProcessHandle process) {
         return !process.isAlive() || ProcessStatus.of(process).zombie();
     }
 }

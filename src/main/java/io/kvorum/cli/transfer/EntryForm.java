@@ -156,7 +156,7 @@ final class EntryForm {
     }
 
     /** Whether the value of this write has ended by then. Of an end that cannot be read the node says what is wrong. */
-    static boolean hasEnded(String put, long nowMillis) {
+    static boolean hasExpired(String put, long nowMillis) {
         String expires = put.contains("\"expires\"") ? RawJson.textOfMember(put, "expires") : null;
         try {
             return expires != null && ExpiryText.moment("expires", expires).millis() <= nowMillis;

@@ -31,7 +31,7 @@ public final class ImportRun {
 
     private long keys;
     private long refused;
-    private long ended;
+    private long expired;
     private long existing;
     /** Set once the cluster has refused a condition for that reason. */
     private boolean keepsSiblings;
@@ -81,8 +81,8 @@ public final class ImportRun {
     }
 
     /** Keys that were skipped because their values had ended. */
-    public long ended() {
-        return ended;
+    public long expired() {
+        return expired;
     }
 
     /** Keys that were left alone because they have a value. */
@@ -92,7 +92,7 @@ public final class ImportRun {
 
     /** Whether the file held nothing at all. */
     public boolean foundNothing() {
-        return keys + refused + ended + existing == 0;
+        return keys + refused + expired + existing == 0;
     }
 
     /**
@@ -227,7 +227,7 @@ public final class ImportRun {
             } else if (item instanceof Item.Entry whole) {
                 Item.Entry entry = withoutEnded(whole);
                 if (entry.puts().isEmpty()) {
-                    ended++;
+                    expired++;
                     continue;
                 }
                 if (!names.add(entry.key())) {
@@ -245,7 +245,7 @@ public final class ImportRun {
     private Item.Entry withoutEnded(Item.Entry entry) {
         long now = clock.wallMillis();
         List<String> puts = entry.puts().stream()
-                .filter(put -> !EntryForm.hasEnded(put, now))
+                .filter(put -> !EntryForm.hasExpired(put, now))
                 .toList();
         return new Item.Entry(entry.line(), entry.key(), puts);
     }

@@ -28,7 +28,7 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.version.Dot;
@@ -139,7 +139,7 @@ public final class OwnStorage implements RepairStorage {
                         request.attributes(),
                         request.expiry(),
                         request.timestamps())
-                : new StorageMessages.ChangeEnd(
+                : new StorageMessages.ChangeExpiry(
                         request.key(),
                         request.value(),
                         request.attributes(),
@@ -329,8 +329,8 @@ public final class OwnStorage implements RepairStorage {
     }
 
     @Override
-    public RecordWalk ended(Ended kind, long untilMillis) {
-        return (wanted, cursor) -> page(new StorageMessages.NextEnded(kind, untilMillis, wanted, cursor));
+    public RecordWalk expired(Expired kind, long untilMillis) {
+        return (wanted, cursor) -> page(new StorageMessages.NextExpired(kind, untilMillis, wanted, cursor));
     }
 
     private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
@@ -385,7 +385,7 @@ public final class OwnStorage implements RepairStorage {
     }
 
     @Override
-    public Future<String> dropExpiredValues(Ended kind, long untilMillis, String from) {
+    public Future<String> dropExpiredValues(Expired kind, long untilMillis, String from) {
         return ask(new StorageMessages.DropExpiredValues(kind, untilMillis, from));
     }
 

@@ -81,7 +81,7 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     /** Shows the number of records that have ended and are still there; see {@link #watchReads}. */
-    public void watchEnded(LongSupplier waiting) {
+    public void watchExpired(LongSupplier waiting) {
         watch("kvorum.ended.waiting", "Expired records that could not be removed yet", waiting);
     }
 

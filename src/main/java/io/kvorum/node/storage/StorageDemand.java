@@ -33,7 +33,7 @@ record StorageDemand(List<String> keys, long bytes) {
             return of(guarded.write());
         } else if (question instanceof StorageMessages.Write write) {
             return ofKey(write.key(), write.value());
-        } else if (question instanceof StorageMessages.ChangeEnd change) {
+        } else if (question instanceof StorageMessages.ChangeExpiry change) {
             return ofKey(change.key(), change.value());
         } else if (question instanceof Question.AboutKey<?> about) {
             return ofKey(about.key(), null);
@@ -43,7 +43,7 @@ record StorageDemand(List<String> keys, long bytes) {
         boolean scans = question instanceof StorageMessages.ListKeys
                 || question instanceof StorageMessages.GetDigests
                 || question instanceof StorageMessages.ScanBuckets
-                || question instanceof StorageMessages.NextEnded
+                || question instanceof StorageMessages.NextExpired
                 || question instanceof StorageMessages.DropExpiredValues;
         // StoreWalks limits the other scans.
         return scans ? ofKeys(Stream.empty(), 0) : NONE;

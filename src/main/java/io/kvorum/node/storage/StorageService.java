@@ -38,8 +38,8 @@ import java.util.function.Function;
 
 /** Answers {@link StorageMessages} out of a storage engine. Used on one loop, but for what scrapes of the metrics ask. */
 public final class StorageService {
-    private static final int ENDED_AT_ONCE = 1_024;
-    private static final int ENDED_BYTES_AT_ONCE = 1 << 20;
+    private static final int EXPIRED_AT_ONCE = 1_024;
+    private static final int EXPIRED_BYTES_AT_ONCE = 1 << 20;
 
     private final StorageEngine engine;
     private final Prefetcher prefetcher;
@@ -165,7 +165,7 @@ public final class StorageService {
                 .on(StorageMessages.Fetch.class, fetch -> Future.succeededFuture(fetch(fetch)))
                 .on(StorageMessages.Look.class, look -> Future.succeededFuture(look(look)))
                 .on(StorageMessages.Write.class, this::write)
-                .on(StorageMessages.ChangeEnd.class, this::changeEnd)
+                .on(StorageMessages.ChangeExpiry.class, this::changeExpiry)
                 .on(StorageMessages.UnlessAbandoned.class, this::unlessAbandoned)
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
                 .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
@@ -180,7 +180,7 @@ public final class StorageService {
                 .on(StorageMessages.ForgetLoss.class, forget -> future(engine::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
                 .on(StorageMessages.NextSlice.class, walks::next)
-                .on(StorageMessages.NextEnded.class, this::nextEnded)
+                .on(StorageMessages.NextExpired.class, this::nextExpired)
                 .on(StorageMessages.ListKeys.class, list -> list(list.request()))
                 .on(
                         StorageMessages.AskJournal.class,
@@ -221,8 +221,8 @@ public final class StorageService {
                 write.key(), write.value(), write.context(), write.attributes(), write.expiry(), write.window()));
     }
 
-    private Future<Appended> changeEnd(StorageMessages.ChangeEnd change) {
-        return Future.succeededFuture(engine.changeEnd(
+    private Future<Appended> changeExpiry(StorageMessages.ChangeExpiry change) {
+        return Future.succeededFuture(engine.changeExpiry(
                 change.key(),
                 change.value(),
                 change.attributes(),
@@ -274,24 +274,25 @@ public final class StorageService {
     }
 
     private Future<String> dropExpiredValues(StorageMessages.DropExpiredValues drop) {
-        return prefetched(then -> prefetcher.ended(drop.kind(), drop.cursor(), drop.untilMillis(), key -> true, then))
+        return prefetched(then -> prefetcher.expired(drop.kind(), drop.cursor(), drop.untilMillis(), key -> true, then))
                 .compose(warm -> reservedRecords.dropExpiredValues(drop.kind(), drop.untilMillis(), drop.cursor()));
     }
 
-    private Future<StorageMessages.Slice> nextEnded(StorageMessages.NextEnded next) {
-        return prefetched(then -> prefetcher.ended(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), then))
-                .map(warm -> ended(next));
+    private Future<StorageMessages.Slice> nextExpired(StorageMessages.NextExpired next) {
+        return prefetched(
+                        then -> prefetcher.expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), then))
+                .map(warm -> expired(next));
     }
 
-    private StorageMessages.Slice ended(StorageMessages.NextEnded next) {
+    private StorageMessages.Slice expired(StorageMessages.NextExpired next) {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        String cursor = engine.ended(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
+        String cursor = engine.expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
             lines.add(record.line());
             digests.add(record.digest());
             bytes[0] += record.length();
-            return lines.size() < ENDED_AT_ONCE && bytes[0] < ENDED_BYTES_AT_ONCE;
+            return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
         });
         return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
@@ -391,9 +392,9 @@ public final class StorageService {
 
     /** Begins an operation of the engine, which calls back with its failure, or with null. */
     private static Future<Void> future(Consumer<Consumer<Throwable>> operation) {
-        Promise<Void> ended = Promise.promise();
-        operation.accept(failure -> ended.complete(null, failure));
-        return ended.future();
+        Promise<Void> expired = Promise.promise();
+        operation.accept(failure -> expired.complete(null, failure));
+        return expired.future();
     }
 
     /** Makes durable what is pending, takes a last snapshot and leaves the mark of a clean shutdown. */

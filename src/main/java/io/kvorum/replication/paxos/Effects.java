@@ -37,9 +37,9 @@ final class Effects {
             Expiry expiry = found == null && request.expiry() != null ? request.expiry() : Expiry.of(found);
             return new Sibling(dot, round, number, expiry.beside(Attributes.of(number), nowMillis));
         }
-        Value value = request.changesEnd() ? found.value() : request.value();
+        Value value = request.changesExpiry() ? found.value() : request.value();
         Attributes beside =
-                request.changesEnd() ? found.attributes().without(Attribute.RECEIPTS) : request.attributes();
+                request.changesExpiry() ? found.attributes().without(Attribute.RECEIPTS) : request.attributes();
         Expiry expiry = request.keepsExpiry() ? Expiry.of(found) : request.expiry();
         return new Sibling(dot, round, value, expiry == null ? beside : expiry.beside(beside, nowMillis));
     }

@@ -117,7 +117,7 @@ final class ReceiptAnswers {
             return Objects.requireNonNullElse(receipt.value(), NOT_SHOWN);
         }
         if (!showsStoredValue(request)) {
-            return request.changesEnd() ? NOT_SHOWN : request.value();
+            return request.changesExpiry() ? NOT_SHOWN : request.value();
         }
         if (current.dot().equals(receipt.dot()) && !current.isTombstone()) {
             return current.value();

@@ -4,7 +4,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Level;
 import java.util.List;
 import java.util.function.Predicate;
@@ -64,7 +64,7 @@ final class EarlyPurge {
     private void begin(Predicate<String> wanted) {
         Retention shortened = settings.retention().shortened();
         RecordWalk tombstones =
-                host.storage().ended(Ended.TOMBSTONES, ports.clock().wallMillis() - shortened.keepMillis());
+                host.storage().expired(Expired.TOMBSTONES, ports.clock().wallMillis() - shortened.keepMillis());
         walk = purge.walkOf(tombstones, wanted, shortened, this::start);
         walk.start();
     }

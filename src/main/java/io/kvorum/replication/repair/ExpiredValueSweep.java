@@ -3,7 +3,7 @@ package io.kvorum.replication.repair;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.Retention;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 final class ExpiredValueSweep {
     private static final long REST_MILLIS = 2;
 
-    private final Ended kind;
+    private final Expired kind;
     private final long delayMillis;
     private final Retention retention;
     private final ReplicationPorts ports;
@@ -27,7 +27,7 @@ final class ExpiredValueSweep {
      * @param enabled whether all members know that such a tombstone wins over the value, and this node knows the time
      */
     ExpiredValueSweep(
-            Ended kind,
+            Expired kind,
             long delayMillis,
             Retention retention,
             ReplicationPorts ports,

@@ -185,7 +185,7 @@ public final class HintedHandoff implements Hints {
         }
 
         /** While the node is away the eldest may have ended, and would take the room of others. */
-        private void removeEnded() {
+        private void removeExpired() {
             while (!records.isEmpty() && isForgettable(eldest())) {
                 remove(eldest());
             }
@@ -228,7 +228,7 @@ public final class HintedHandoff implements Hints {
                 forget(node);
                 return;
             }
-            removeEnded();
+            removeExpired();
             if (!ports.replicas().admits(node)) {
                 removeExpiredReserved();
                 roundEnded(false);

@@ -172,7 +172,7 @@ public final class OldRecords {
         long horizon = (deletedMillis / step + 1) * step;
         Future<Void> raised =
                 Future.future(done -> engine.purgeFiles().raise(horizon, failure -> done.complete(null, failure)));
-        return retention.mayHaveEnded(deletedMillis, clock.wallMillis())
+        return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
                 ? raised
                 : raised.compose(durable -> Future.future(
                         done -> engine.raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
@@ -188,7 +188,7 @@ public final class OldRecords {
 
     /** The node that asks decides whether tombstones go early. This one checks that it is safe. */
     private boolean isOldEnough(String key, long deletedMillis) {
-        return retention.mayHaveEnded(deletedMillis, clock.wallMillis())
+        return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
                 || (keepsHorizon() && isQuiet(key, deletedMillis, retention.underWayMillis()));
     }
 

@@ -17,7 +17,7 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.ring.Ring;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -92,7 +92,7 @@ public final class Repair implements Subsystem {
         tombstones = new TombstonePurge(
                 settings, ports, storage::tombstones, all, statuses::unverifiedMembers, membership::layout);
         expiredRecordPurge = new ExpiredRecordPurge(
-                settings, ports, until -> storage.ended(Ended.RECORDS, until), storage::forget, membership::layout);
+                settings, ports, until -> storage.expired(Expired.RECORDS, until), storage::forget, membership::layout);
         earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
         advance = new IncarnationAdvance(ports, host.members(), storage);
         quarantine = new Quarantine(settings, ports, host, statuses);
@@ -108,10 +108,10 @@ public final class Repair implements Subsystem {
         // here.
         long receiptsDelay = retention.longestRequestMillis() - retention.timelyMillis();
         return List.of(
-                new ExpiredValueSweep(Ended.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),
+                new ExpiredValueSweep(Expired.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),
                 new ExpiredValueSweep(
-                        Ended.PLAIN_VALUES, PLAIN_SWEEP_DELAY_MILLIS, retention, ports, anyKey, host.storage()),
-                new ExpiredValueSweep(Ended.RECEIPTS, receiptsDelay, retention, ports, anyKey, host.storage()));
+                        Expired.PLAIN_VALUES, PLAIN_SWEEP_DELAY_MILLIS, retention, ports, anyKey, host.storage()),
+                new ExpiredValueSweep(Expired.RECEIPTS, receiptsDelay, retention, ports, anyKey, host.storage()));
     }
 
     /** Files that may be old are not handed over. */
@@ -213,7 +213,7 @@ public final class Repair implements Subsystem {
     }
 
     /** Records that have ended and are still here. Callable from any thread. */
-    public long endedRecords() {
+    public long expiredRecords() {
         return expiredRecordPurge.waiting();
     }
 

@@ -2,7 +2,7 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.replication.Replicas;
 import io.kvorum.storage.metadata.PurgeHorizon;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -17,7 +17,7 @@ public interface RepairStorage {
     RecordWalk tombstones(long deletedBefore);
 
     /** Shows those of a kind that were due at this time, in milliseconds since 1970. */
-    RecordWalk ended(Ended kind, long untilMillis);
+    RecordWalk expired(Expired kind, long untilMillis);
 
     /** Removes a record unless it has changed; yields whether it did. */
     Future<Boolean> remove(Replicas.Held held);
@@ -35,7 +35,7 @@ public interface RepairStorage {
     Future<Void> receive(List<Record> records);
 
     /** See {@link ReservedRecords#dropExpiredValues}. */
-    Future<String> dropExpiredValues(Ended kind, long untilMillis, String from);
+    Future<String> dropExpiredValues(Expired kind, long untilMillis, String from);
 
     /** The number of the log's last group commit. */
     Future<Long> lastCommit();

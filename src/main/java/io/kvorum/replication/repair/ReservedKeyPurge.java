@@ -6,7 +6,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.ring.Ring;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
 import io.kvorum.version.ReservedKeys;
@@ -97,7 +97,7 @@ final class ReservedKeyPurge {
         long behind = settings.retention().forgettableMillis(ports.clock().wallMillis());
 
         long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
-        walk = new PacedWalk(ports, host.storage().ended(Ended.RESERVED_KEYS, since), new Visit(membership.ring()));
+        walk = new PacedWalk(ports, host.storage().expired(Expired.RESERVED_KEYS, since), new Visit(membership.ring()));
         walk.start();
     }
 

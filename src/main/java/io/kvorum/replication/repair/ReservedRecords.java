@@ -3,7 +3,7 @@ package io.kvorum.replication.repair;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.Retention;
 import io.kvorum.storage.engine.StorageEngine;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
@@ -38,9 +38,9 @@ public final class ReservedRecords {
      * @param from null at first, and then what the call before yielded
      * @return yields where to go on, or null when that was all, once the tombstones are on disk
      */
-    public Future<String> dropExpiredValues(Ended kind, long untilMillis, String from) {
+    public Future<String> dropExpiredValues(Expired kind, long untilMillis, String from) {
         List<Record> tombstones = new ArrayList<>();
-        String cursor = engine.ended(kind, from, untilMillis, key -> true, stored -> {
+        String cursor = engine.expired(kind, from, untilMillis, key -> true, stored -> {
             Record record = stored.record();
             tombstones.add(Record.of(record.key(), kind.swept(record.versioned(), untilMillis)));
             return tombstones.size() < AT_ONCE;

@@ -158,7 +158,7 @@ public final class TombstonePurge {
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
             long now = ports.clock().wallMillis();
             List<Tombstone> ended = records.stream()
-                    .filter(held -> retention.hasEnded(held.record(), now))
+                    .filter(held -> retention.hasExpired(held.record(), now))
                     .map(held -> new Tombstone(
                             held.record().key(),
                             held.digest(),

@@ -188,7 +188,7 @@ final class Mark {
     }
 
     private void noteDirtyKeys() {
-        view.readEnded();
+        view.readExpired();
         noted = view.step();
         answered.keySet().forEach(node -> owed.put(node, new HashSet<>()));
         for (DirtyKey key : view.dirtyKeys()) {

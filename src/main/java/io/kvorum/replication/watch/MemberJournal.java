@@ -181,7 +181,7 @@ public final class MemberJournal {
         }
         Set<String> keys = new TreeSet<>();
         // The journal is read last, because a value that is removed during the search shows only there.
-        return findEnded(request, keys).map(found -> {
+        return findExpired(request, keys).map(found -> {
             Optional<List<String>> changed = changedSince(request);
             changed.ifPresent(keys::addAll);
             return changed.isEmpty() || keys.size() > MOST_REPLAYED
@@ -198,11 +198,11 @@ public final class MemberJournal {
                 .flatMap(position -> journal.changedSince(request.filter(), position));
     }
 
-    private Future<Void> findEnded(Replay request, Set<String> keys) {
+    private Future<Void> findExpired(Replay request, Set<String> keys) {
         Promise<Void> found = Promise.promise();
         String prefix = request.filter().prefix();
         if (!request.filter().exact()) {
-            findEnded(request, null, keys, found);
+            findExpired(request, null, keys, found);
             return found.future();
         }
         if (engine.fingerprint(prefix, request.endedAfterMillis()) != engine.fingerprint(prefix, request.nowMillis())) {
@@ -211,7 +211,7 @@ public final class MemberJournal {
         return Future.succeededFuture();
     }
 
-    private void findEnded(Replay request, String afterOrNull, Set<String> keys, Promise<Void> found) {
+    private void findExpired(Replay request, String afterOrNull, Set<String> keys, Promise<Void> found) {
         Coordinator.guarded(() -> list(request.filter().prefix(), afterOrNull, request.endedAfterMillis()))
                 .onFailure(found::fail)
                 .onSuccess(page -> {
@@ -223,7 +223,7 @@ public final class MemberJournal {
                     if (page.upTo() == null || keys.size() > MOST_REPLAYED) {
                         found.complete();
                     } else {
-                        ports.scheduler().after(1, () -> findEnded(request, page.upTo(), keys, found));
+                        ports.scheduler().after(1, () -> findExpired(request, page.upTo(), keys, found));
                     }
                 });
     }

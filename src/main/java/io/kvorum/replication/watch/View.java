@@ -202,8 +202,8 @@ final class View {
     }
 
     /** Has the keys read whose values have ended: ending writes nothing, so no member announces it. */
-    void readEnded() {
-        keys.takeEnded(context.clock().wallMillis()).forEach(this::read);
+    void readExpired() {
+        keys.takeExpired(context.clock().wallMillis()).forEach(this::read);
     }
 
     /** When the first value ends that the view shows. */
@@ -222,7 +222,7 @@ final class View {
             endAlarmMillis = endMillis;
             endAlarm = context.scheduler().after(waitMillis > 0 ? waitMillis : overdueMillis, () -> {
                 endAlarmMillis = Expiry.NEVER_MILLIS;
-                readEnded();
+                readExpired();
                 setEndAlarm(0);
             });
         }

@@ -85,13 +85,13 @@ final class ViewKeys {
         return byChange.tailMap(position, false).values();
     }
 
-    /** When the first value ends, but for those that {@link #takeEnded} has taken. */
+    /** When the first value ends, but for those that {@link #takeExpired} has taken. */
     long firstEndMillis() {
         return byEnd.isEmpty() ? Expiry.NEVER_MILLIS : byEnd.first().expiresMillis;
     }
 
     /** Takes the keys out of the order of ends that have a value that has ended; {@link #update} puts them back. */
-    List<String> takeEnded(long nowMillis) {
+    List<String> takeExpired(long nowMillis) {
         List<ViewKey> ended =
                 byEnd.stream().takeWhile(key -> key.expiresMillis <= nowMillis).toList();
         ended.forEach(byEnd::remove);

@@ -16,8 +16,8 @@ final class KeyCalls {
     /** Those that have an id, oldest first. */
     private final Deque<Call> born = new ArrayDeque<>(1);
 
-    private final Ended ofAnyKind = new Ended();
-    private final Ended ofPlainWrites = new Ended();
+    private final EndedCalls ofAnyKind = new EndedCalls();
+    private final EndedCalls ofPlainWrites = new EndedCalls();
     private long begun;
     private int plainCalls;
     private int repeatingCalls;
@@ -51,7 +51,7 @@ final class KeyCalls {
     record Replacement(HybridTimestamp timestamp, Evidence evidence) {}
 
     /** What ended calls mean for the open ones. */
-    private static final class Ended {
+    private static final class EndedCalls {
         /** The number of the latest that was or may have been applied. */
         private long lastApplied;
         /** The birth of the latest whose outcome stayed unknown. */
@@ -114,7 +114,7 @@ final class KeyCalls {
         return oldest == null || oldest.birth.compareTo(abandoned) > 0;
     }
 
-    private Ended conflictingWith(Call call) {
+    private EndedCalls conflictingWith(Call call) {
         return call.kind.plain() ? ofAnyKind : ofPlainWrites;
     }
 

@@ -10,7 +10,7 @@ import io.kvorum.port.Tables;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.Packed;
 import io.kvorum.storage.table.Packer;
@@ -242,9 +242,9 @@ public final class DiskStore implements Store {
     }
 
     @Override
-    public String ended(
-            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
-        return call(() -> new Slice(table).ended(kind, cursor, untilMillis, wanted, decoding(action)));
+    public String expired(
+            Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
+        return call(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, decoding(action)));
     }
 
     private Slice.Lines decoding(Predicate<StoredRecord> action) {

@@ -1,6 +1,6 @@
 package io.kvorum.storage.disk;
 
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
@@ -23,7 +23,7 @@ enum IndexFormat {
     }
 
     /** The time under which a record is indexed when it is written. */
-    long indexedMillis(Ended kind, Versioned state) {
+    long indexedMillis(Expired kind, Versioned state) {
         long due = kind.dueMillis(state);
         if (this != FIRST) {
             return due;

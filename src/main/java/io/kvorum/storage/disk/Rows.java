@@ -4,7 +4,7 @@ import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.Sections;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
@@ -22,7 +22,7 @@ import java.util.List;
  * <pre>
  * r key                   the record's line
  * h ring position, key    the hash of its dots
- * e kind, time, key       nothing; the kinds are those of {@link Ended}
+ * e kind, time, key       nothing; the kinds are those of {@link Expired}
  * l key                   a {@link LiveRow} if the key has a value, so lists read no records
  * p key                   nothing; the key has a promise
  * m                       the {@link Summary}
@@ -85,7 +85,7 @@ final class Rows {
                         .array();
     }
 
-    static byte kind(Ended kind) {
+    static byte kind(Expired kind) {
         return switch (kind) {
             case RECORDS -> 'r';
             case RESERVED_VALUES -> 'v';
@@ -176,7 +176,7 @@ final class Rows {
         }
         String key = recordOrNull.key();
         Versioned state = recordOrNull.versioned();
-        for (Ended kind : Ended.values()) {
+        for (Expired kind : Expired.values()) {
             addTimed(kind(kind), format.indexedMillis(kind, state), key, rows);
         }
         if (state.isReserved()) {

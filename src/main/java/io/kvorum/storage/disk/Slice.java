@@ -4,7 +4,7 @@ import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RangeKeys;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Walk;
 import java.io.IOException;
@@ -91,8 +91,8 @@ final class Slice {
             from = Rows.RESERVED;
             to = Rows.end(Rows.RESERVED);
         } else if (selection.deletedBefore() != 0) {
-            from = Rows.time(Rows.kind(Ended.TOMBSTONES), Long.MIN_VALUE);
-            to = Rows.time(Rows.kind(Ended.TOMBSTONES), selection.deletedBefore());
+            from = Rows.time(Rows.kind(Expired.TOMBSTONES), Long.MIN_VALUE);
+            to = Rows.time(Rows.kind(Expired.TOMBSTONES), selection.deletedBefore());
         } else if (selection.keys() instanceof RangeKeys keys) {
             return inRanges(keys.ranges(), cursor, showing(keys.filter(), lines));
         }
@@ -119,8 +119,8 @@ final class Slice {
         return null;
     }
 
-    /** See {@link io.kvorum.storage.table.Store#ended}. */
-    String ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Lines lines)
+    /** See {@link io.kvorum.storage.table.Store#expired}. */
+    String expired(Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Lines lines)
             throws IOException {
         byte[] from = cursor == null
                 ? Rows.time(Rows.kind(kind), Long.MIN_VALUE)

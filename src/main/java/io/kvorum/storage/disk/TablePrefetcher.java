@@ -3,7 +3,7 @@ package io.kvorum.storage.disk;
 import io.kvorum.port.Background;
 import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.Prefetcher;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -128,8 +128,8 @@ final class TablePrefetcher implements Prefetcher {
     }
 
     @Override
-    public void ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
-        run(() -> new Slice(table).ended(kind, cursor, untilMillis, wanted, Slice.Lines.IGNORED), then);
+    public void expired(Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
+        run(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, Slice.Lines.IGNORED), then);
     }
 
     @Override

@@ -113,7 +113,7 @@ final class Appender {
         return append(Record.of(key, after), held);
     }
 
-    Appended changeEnd(
+    Appended changeExpiry(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry) {
         space.require(wal.pendingBytes(), true);
         Record held = newest(key);

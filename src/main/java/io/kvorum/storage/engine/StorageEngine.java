@@ -30,7 +30,7 @@ import io.kvorum.storage.snapshot.SnapshotResult;
 import io.kvorum.storage.snapshot.SnapshotRun;
 import io.kvorum.storage.space.SpaceGuard;
 import io.kvorum.storage.space.TableGuard;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.storage.table.RecordMemory;
@@ -191,10 +191,10 @@ public final class StorageEngine {
      * @param repeated the write that brought the value
      * @param context what was seen of the key with it
      */
-    public Appended changeEnd(
+    public Appended changeExpiry(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry) {
         requireOpen();
-        return explainingRefusal(() -> appender.changeEnd(key, value, attributes, repeated, context, expiry));
+        return explainingRefusal(() -> appender.changeExpiry(key, value, attributes, repeated, context, expiry));
     }
 
     /**
@@ -408,10 +408,10 @@ public final class StorageEngine {
         return store.prefetcher();
     }
 
-    /** Shows durable records that time has made removable, see {@link Store#ended}. */
-    public String ended(
-            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
-        return store.ended(kind, cursor, untilMillis, wanted, action);
+    /** Shows durable records that time has made removable, see {@link Store#expired}. */
+    public String expired(
+            Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
+        return store.expired(kind, cursor, untilMillis, wanted, action);
     }
 
     /**

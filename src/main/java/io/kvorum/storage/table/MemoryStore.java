@@ -29,7 +29,7 @@ public final class MemoryStore implements Store, RecordMemory {
     private final SectionDigests digests = new SectionDigests(packer::hashOfDots);
     private final LargeDigests largeDigests = new LargeDigests(packer);
     private final MemoryCounters counters = new MemoryCounters(this::claimedBy);
-    private final Map<Ended, EndedRecords> ended = new EnumMap<>(Ended.class);
+    private final Map<Expired, ExpiredRecords> expired = new EnumMap<>(Expired.class);
     /** All written by the one thread, read by scrapes of the metrics. */
     private volatile int liveKeys;
 
@@ -56,8 +56,8 @@ public final class MemoryStore implements Store, RecordMemory {
         settings = memory;
         table = new KeyTable(seed, memory, this::changing);
         keys = new KeyList(table, memory, packer::hashOfDots);
-        for (Ended kind : Ended.values()) {
-            ended.put(kind, new EndedRecords(record -> PackedDue.millis(kind, record, packer)));
+        for (Expired kind : Expired.values()) {
+            expired.put(kind, new ExpiredRecords(record -> PackedDue.millis(kind, record, packer)));
         }
     }
 
@@ -70,7 +70,7 @@ public final class MemoryStore implements Store, RecordMemory {
         keys.changing(part, before, after);
         counters.changing(part, before, after);
         if (after != null && mayBecomeDue(after.facts())) {
-            for (EndedRecords index : ended.values()) {
+            for (ExpiredRecords index : expired.values()) {
                 index.changing(part, before, after);
             }
         }
@@ -303,9 +303,9 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     @Override
-    public String ended(
-            Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
-        EndedRecords index = ended.get(kind);
+    public String expired(
+            Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
+        ExpiredRecords index = expired.get(kind);
         int from = cursor == null ? 0 : Integer.parseInt(cursor);
         int next = index.next(table, from, untilMillis, packed -> {
             String key = packed.key();

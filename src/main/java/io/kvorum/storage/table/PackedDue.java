@@ -5,18 +5,18 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Needed;
 
-/** {@link Ended#dueMillis} for packed records. It runs with every write and for every record of a search, so it seldom unpacks one. */
+/** {@link Expired#dueMillis} for packed records. It runs with every write and for every record of a search, so it seldom unpacks one. */
 final class PackedDue {
     private PackedDue() {}
 
-    static long millis(Ended kind, Packed record, Packer packer) {
+    static long millis(Expired kind, Packed record, Packer packer) {
         long facts = record.facts();
         boolean hasValue = Packed.hasValue(facts);
         return switch (kind) {
             case RECORDS -> Packed.ends(facts) ? neededUntil(record) : Expiry.NEVER_MILLIS;
             case PLAIN_VALUES, RESERVED_VALUES ->
                 hasValue && Packed.ends(facts)
-                        ? firstExpiry(record, kind == Ended.RESERVED_VALUES)
+                        ? firstExpiry(record, kind == Expired.RESERVED_VALUES)
                         : Expiry.NEVER_MILLIS;
             case RESERVED_KEYS ->
                 hasValue || !record.hasKeyAttributes()

@@ -26,8 +26,8 @@ public interface Prefetcher {
         then.run();
     }
 
-    /** Before {@link Store#ended}. */
-    default void ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
+    /** Before {@link Store#expired}. */
+    default void expired(Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Runnable then) {
         then.run();
     }
 

@@ -80,7 +80,8 @@ public interface Store {
      * @param action says whether there is room for more; a few may come anyway
      * @return where to go on; null when that was all
      */
-    String ended(Ended kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action);
+    String expired(
+            Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action);
 
     /**
      * Counts the records with these distinct prefixes from now on, and no others. Returns their counters in the same order. That of a new

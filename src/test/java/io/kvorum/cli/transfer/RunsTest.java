@@ -146,17 +146,17 @@ class RunsTest {
     @Test
     void a_value_that_has_ended_is_counted_and_leaves_the_key_as_it_is() throws IOException {
         cluster.keys.put("lock", List.of("\"value\":\"today\""));
-        String ended = "\"expires\":\"" + ExpiryText.moment(clock.wallMillis()) + "\"";
+        String expired = "\"expires\":\"" + ExpiryText.moment(clock.wallMillis()) + "\"";
         String alive = "\"expires\":\"" + ExpiryText.moment(clock.wallMillis() + 1) + "\"";
-        ImportRun run = load("{\"key\":\"lock\",\"value\":\"yesterday\"," + ended + "}\n"
-                + "{\"key\":\"cart\",\"siblings\":[{\"value\":1," + alive + "},{\"value\":2," + ended + "}]}\n"
-                + "{\"key\":\"offer\",\"value\":{" + ended + "}}\n");
+        ImportRun run = load("{\"key\":\"lock\",\"value\":\"yesterday\"," + expired + "}\n"
+                + "{\"key\":\"cart\",\"siblings\":[{\"value\":1," + alive + "},{\"value\":2," + expired + "}]}\n"
+                + "{\"key\":\"offer\",\"value\":{" + expired + "}}\n");
         assertThat(cluster.keys)
                 .containsEntry("lock", List.of("\"value\":\"today\""))
                 .containsEntry("cart", List.of("\"value\":1," + alive))
                 .containsKey("offer");
         assertThat(run.keys()).isEqualTo(2);
-        assertThat(run.ended()).isEqualTo(1);
+        assertThat(run.expired()).isEqualTo(1);
         assertThat(refused).isEmpty();
     }
 

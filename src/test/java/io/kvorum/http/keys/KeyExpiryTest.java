@@ -82,7 +82,7 @@ class KeyExpiryTest {
     @Test
     void a_patch_takes_the_end_from_the_query_or_the_body_and_nothing_else() {
         api.send("PATCH", "/kv/k?ttl=10m");
-        assertThat(api.lastAsked(WriteRequest.class).changesEnd()).isTrue();
+        assertThat(api.lastAsked(WriteRequest.class).changesExpiry()).isTrue();
         assertThat(api.lastAsked(WriteRequest.class).expiry()).isEqualTo(Expiry.after(600_000));
         assertThat(said(api.sendBody("PATCH", "/kv/k", "{\"expires\":\"" + MOMENT + "\"}")))
                 .isEqualTo(AT_MOMENT);

@@ -44,11 +44,11 @@ class ExpiredRecordPurgeTest {
                     () -> Long.MAX_VALUE,
                     new Retention(0, 0, SKEW, 0)),
             new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
-            this::ended,
+            this::expired,
             this::forget,
             () -> new Layout(ring, Rings.USUAL));
 
-    private RecordWalk ended(long untilMillis) {
+    private RecordWalk expired(long untilMillis) {
         return (wanted, cursor) ->
                 nodes.walk(key -> own.get(key).versioned().neededUntilMillis() <= untilMillis, cursor);
     }

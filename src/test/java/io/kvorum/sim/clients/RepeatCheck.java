@@ -28,7 +28,7 @@ final class RepeatCheck {
         /** A change of the expiry keeps the value's timestamp, and a write that was replaced at once leaves none. */
         private boolean hasOwnTimestamp() {
             return attempt.attempt() != null
-                    && !attempt.changesEnd()
+                    && !attempt.changesExpiry()
                     && answer.versioned().siblings().stream()
                             .noneMatch(shown -> shown.dot().equals(Dot.NONE));
         }

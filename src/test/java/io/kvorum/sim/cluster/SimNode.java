@@ -93,7 +93,7 @@ public final class SimNode {
 
     /** Whether there is a process that takes connections. */
     public boolean isRunning() {
-        return process != null && !loop.hasEnded();
+        return process != null && !loop.hasExpired();
     }
 
     public boolean isUp() {
@@ -266,7 +266,7 @@ public final class SimNode {
     }
 
     private void startFailed(SimLoop life, Throwable failure) {
-        if (life != loop || life.hasEnded()) {
+        if (life != loop || life.hasExpired()) {
             return;
         }
         cluster.log(() -> id + ": does not start, " + failure);

@@ -102,7 +102,7 @@ class ChangedEndsTest {
             });
         }
 
-        private void changeEnds() {
+        private void changeExpiries() {
             Expiry expiry = random.nextBoolean() ? Expiry.NEVER : Expiry.after(3_600_000);
             RequestOptions options = RequestOptions.NONE.with(RequestFields.TTL, expiry);
             ask(new CoordinatorMessages.Write(WriteRequest.ofPatch(KEY, options, deadline(), false)), this::endChanged);
@@ -111,7 +111,7 @@ class ChangedEndsTest {
         private void endChanged(Future<WriteAnswer> answer) {
             changed += answer.succeeded() ? 1 : 0;
             if (!over) {
-                pause(this::changeEnds);
+                pause(this::changeExpiries);
             }
         }
 
@@ -149,8 +149,8 @@ class ChangedEndsTest {
                 node.clock().skew((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
             }
             write(null);
-            changeEnds();
-            changeEnds();
+            changeExpiries();
+            changeExpiries();
             keepReading();
             boolean ended = cluster.time().runUntil(() -> over || wrong != null, 600 * SECOND);
             requireRight();

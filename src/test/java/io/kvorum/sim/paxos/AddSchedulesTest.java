@@ -162,7 +162,7 @@ class AddSchedulesTest {
     @Test
     void overtaken_write_keeps_the_expiry_that_stands_in_the_end() {
         String etag = script.readWithout(a).etag();
-        overtaken(Asked.keepingExpiry("20"), Asked.changeEnd(etag, 5_000)).answer();
+        overtaken(Asked.keepingExpiry("20"), Asked.changeExpiry(etag, 5_000)).answer();
 
         assertThat(number()).isEqualTo("20");
         script.pass(5_000);

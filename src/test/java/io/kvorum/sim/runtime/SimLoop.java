@@ -38,7 +38,7 @@ public final class SimLoop implements Scheduler, Background {
         this.broken = broken;
     }
 
-    public boolean hasEnded() {
+    public boolean hasExpired() {
         return ended;
     }
 

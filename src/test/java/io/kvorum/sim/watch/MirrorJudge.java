@@ -97,8 +97,9 @@ public final class MirrorJudge {
         for (ListedValue value : before) {
             // The put that tells of a sibling's end carries no time, so a node with a slower clock may show that
             // sibling again.
-            boolean mayReturn =
-                    !isLww() && !values.isEmpty() && mayHaveEnded(writes.of(key).get(value.bytes() - 1));
+            boolean mayReturn = !isLww()
+                    && !values.isEmpty()
+                    && mayHaveExpired(writes.of(key).get(value.bytes() - 1));
             if (!shown(key).contains(value.bytes()) && !(mayReturn && skewMillis() > 0)) {
                 past.gone.put(value.bytes(), cluster.time().nowNanos());
             }
@@ -118,7 +119,7 @@ public final class MirrorJudge {
                 && value.timestamp().compareTo(shownBefore) > 0
                 && write.endedNanos - write.beganNanos >= RetryableWrite.LEAST_WINDOW_MILLIS / 2 * MILLI;
         require(
-                goneNanos == null || isRepeat || (mayHaveEnded(write) && wasClockSetBackSince(write.beganNanos)),
+                goneNanos == null || isRepeat || (mayHaveExpired(write) && wasClockSetBackSince(write.beganNanos)),
                 Promise.EVENTS_NEVER_GO_BACK,
                 "is shown " + write + " of " + key + " again");
         // A later round gives a value its own timestamp and keeps the ETag, by which alone watches tell a change.
@@ -203,14 +204,14 @@ public final class MirrorJudge {
 
     /** Whether the mirror has the write's value, or a reason not to. */
     private boolean has(String key, Write write) {
-        if (write.how.deletes() || shown(key).contains(write.number) || mayHaveEnded(write)) {
+        if (write.how.deletes() || shown(key).contains(write.number) || mayHaveExpired(write)) {
             return true;
         }
         return writes.of(key).stream()
                 .filter(other -> other != write && !other.refused)
                 .filter(other -> !isLww()
                         || other.how.deletes()
-                        || mayHaveEnded(other)
+                        || mayHaveExpired(other)
                         || shown(key).contains(other.number))
                 .anyMatch(other -> other.state == null ? mayBeLater(other, write) : replaces(other.state, write));
     }
@@ -230,7 +231,7 @@ public final class MirrorJudge {
         return !write.how.deletes() && write.how.ttlMillis() == 0;
     }
 
-    private boolean mayHaveEnded(Write write) {
+    private boolean mayHaveExpired(Write write) {
         long ageMillis = (cluster.time().nowNanos() - write.beganNanos) / MILLI;
         return write.how.ttlMillis() > 0 && ageMillis + 2 * skewMillis() + 2 >= write.how.ttlMillis();
     }

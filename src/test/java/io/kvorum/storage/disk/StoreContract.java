@@ -9,7 +9,7 @@ import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.journal.KeyFilter;
-import io.kvorum.storage.table.Ended;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Store;
@@ -84,16 +84,16 @@ public final class StoreContract {
         agree(store -> keys.stream().map(any -> facts(store, any, now)).toList());
         agree(store -> journals.get(store).poll("follower", 0));
         agree(StoreContract::digests);
-        for (Ended kind : Ended.values()) {
+        for (Expired kind : Expired.values()) {
             List<String> due = keys.stream()
                     .distinct()
                     .filter(any -> memory.get(any) != null
                             && kind.dueMillis(memory.get(any).versioned()) <= now)
                     .sorted()
                     .toList();
-            assertThat(ended(memory, kind, now)).isEqualTo(due);
-            if (isUpgraded || kind == Ended.RECORDS || kind == Ended.RESERVED_KEYS) {
-                assertThat(ended(disk, kind, now)).isEqualTo(due);
+            assertThat(expired(memory, kind, now)).isEqualTo(due);
+            if (isUpgraded || kind == Expired.RECORDS || kind == Expired.RESERVED_KEYS) {
+                assertThat(expired(disk, kind, now)).isEqualTo(due);
             }
         }
         BitSet sections = new BitSet();
@@ -177,11 +177,11 @@ public final class StoreContract {
         return Stream.generate(steps).filter(Objects::nonNull).findFirst().orElseThrow();
     }
 
-    private List<String> ended(Store store, Ended kind, long now) {
+    private List<String> expired(Store store, Expired kind, long now) {
         List<String> shown = new ArrayList<>();
         String cursor = null;
         do {
-            cursor = store.ended(
+            cursor = store.expired(
                     kind, cursor, now, key -> true, record -> shown.add(record.key()) && random.nextBoolean());
         } while (cursor != null);
         return shown.stream().sorted().toList();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The end of a value changes, and the value stays. */
-class ChangeEndTest {
+class ChangeExpiryTest {
     private static final Attributes MARKED = Attributes.of(Map.of("mark", "1"));
 
     private static StorageRig holding(ConflictPolicy policy) {
@@ -37,8 +37,8 @@ class ChangeEndTest {
 
     private static Versioned change(StorageRig rig, Versioned seen, Expiry expiry) {
         Sibling only = seen.values().get(0);
-        Appended changed =
-                rig.engine.changeEnd("k", only.value(), only.attributes(), only.dot(), ContextToken.of(seen), expiry);
+        Appended changed = rig.engine.changeExpiry(
+                "k", only.value(), only.attributes(), only.dot(), ContextToken.of(seen), expiry);
         rig.settle();
         assertThat(rig.held("k")).isEqualTo(changed.record());
         return changed.record().versioned();

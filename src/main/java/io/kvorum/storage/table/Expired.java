@@ -10,7 +10,7 @@ import io.kvorum.version.Versioned;
  * What becomes due for a record as time passes. {@link #dueMillis} is the one rule by which both engines index their records, so that
  * they find each kind without a look at all others. Whoever does the work adds the waiting time of its kind.
  */
-public enum Ended {
+public enum Expired {
     /** Records that nobody has to know of any more; see {@link Versioned#neededUntilMillis}. */
     RECORDS,
     /** Keys without a promise that still hold a value which has expired. */

@@ -6,10 +6,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Finds the records of one {@link Ended kind}, without a look at all others: of each part of the table it knows from when on there
+ * Finds the records of one {@link Expired kind}, without a look at all others: of each part of the table it knows from when on there
  * may be one. A store in which nothing ends pays nothing, and one with few that end has few parts to search. One thread at a time.
  */
-final class EndedRecords implements KeyTable.Observer {
+final class ExpiredRecords implements KeyTable.Observer {
     /** Records that are looked at in one go: about a millisecond. */
     private static final int AT_ONCE = 4_096;
 
@@ -19,7 +19,7 @@ final class EndedRecords implements KeyTable.Observer {
     private long[] first;
 
     /** @param endOf from when on a record is to be shown; {@link Expiry#NEVER_MILLIS} for those of other kinds */
-    EndedRecords(ToLongFunction<Packed> endOf) {
+    ExpiredRecords(ToLongFunction<Packed> endOf) {
         this.endOf = endOf;
     }
 

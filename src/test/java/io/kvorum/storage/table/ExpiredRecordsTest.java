@@ -16,16 +16,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class EndedRecordsTest {
+class ExpiredRecordsTest {
     private final MemoryStore store = new MemoryStore(1, StorageRig.settings().memory());
     private int shown;
 
-    private Set<String> ended(MemoryStore of, long untilMillis) {
+    private Set<String> expired(MemoryStore of, long untilMillis) {
         TreeSet<String> keys = new TreeSet<>();
         shown = 0;
         String from = null;
         do {
-            from = of.ended(Ended.RECORDS, from, untilMillis, key -> true, record -> {
+            from = of.expired(Expired.RECORDS, from, untilMillis, key -> true, record -> {
                 shown++;
                 return keys.add(record.key());
             });
@@ -39,13 +39,13 @@ class EndedRecordsTest {
         store.put(Versions.ending("soon", "a", 1_000, "v", 500));
         store.put(Versions.ending("later", "a", 1_000, "v", 5_000));
 
-        assertThat(ended(store, 1_499)).isEmpty();
-        assertThat(ended(store, 1_500)).containsExactly("soon");
-        assertThat(ended(store, 6_000)).containsExactly("later", "soon");
+        assertThat(expired(store, 1_499)).isEmpty();
+        assertThat(expired(store, 1_500)).containsExactly("soon");
+        assertThat(expired(store, 6_000)).containsExactly("later", "soon");
         store.remove("soon", store.find("soon").digest());
-        assertThat(ended(store, 6_000)).containsExactly("later");
+        assertThat(expired(store, 6_000)).containsExactly("later");
         store.put(Versions.first("later", "a", 2_000, "lasts now"));
-        assertThat(ended(store, Expiry.NEVER_MILLIS - 1)).isEmpty();
+        assertThat(expired(store, Expiry.NEVER_MILLIS - 1)).isEmpty();
     }
 
     /** Whatever attributes there are, and however the record came into the store. */
@@ -59,7 +59,7 @@ class EndedRecordsTest {
                 change(any, model, "k" + random.nextInt(100), random);
                 if (n % 40 == 0) {
                     long until = random.nextInt(3) == 0 ? Expiry.NEVER_MILLIS - 1 : random.nextInt(7_000);
-                    assertThat(ended(any, until))
+                    assertThat(expired(any, until))
                             .isEqualTo(model.values().stream()
                                     .filter(record -> record.versioned().neededUntilMillis() <= until)
                                     .map(Record::key)
