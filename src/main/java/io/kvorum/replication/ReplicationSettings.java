@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  *
  * @param self this node's id
  * @param peerTimeoutMillis the longest that one call to one peer may take
- * @param redeliveryRecords records kept in memory for each peer that missed them
+ * @param maxHints records kept in memory for each peer that missed them
  * @param readBytes bytes of memory that reads of large records may take together at present; callable from any thread
  * @param retention how long tombstones are kept
  * @param busy when calls are deferred
@@ -19,7 +19,7 @@ public record ReplicationSettings(
         ConflictPolicy policy,
         RepairMode repair,
         long peerTimeoutMillis,
-        int redeliveryRecords,
+        int maxHints,
         LongSupplier readBytes,
         Retention retention,
         BusyThresholds busy) {
@@ -29,10 +29,10 @@ public record ReplicationSettings(
             ConflictPolicy policy,
             RepairMode repair,
             long peerTimeoutMillis,
-            int redeliveryRecords,
+            int maxHints,
             LongSupplier readBytes,
             Retention retention) {
-        this(self, policy, repair, peerTimeoutMillis, redeliveryRecords, readBytes, retention, BusyThresholds.DEFAULT);
+        this(self, policy, repair, peerTimeoutMillis, maxHints, readBytes, retention, BusyThresholds.DEFAULT);
     }
 
     /** Whether only a round can tell what stands of a key in this state. Where siblings are kept, promises mean nothing. */

@@ -159,7 +159,7 @@ final class WriteCoordination {
             maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
         }
         if (maybeApplied || !tally.ackedBy().isEmpty()) {
-            redeliver();
+            addHints();
         }
         Verdict verdict = tally.verdict();
         if (verdict == Verdict.MET) {
@@ -170,7 +170,7 @@ final class WriteCoordination {
     }
 
     /** Only of a write that may live somewhere: one that every replica refused must never appear after all. */
-    private void redeliver() {
+    private void addHints() {
         for (String node : missedBy) {
             hints.add(node, minted.record());
         }

@@ -34,7 +34,7 @@ public final class SimulatedCluster {
 
     private static final long PEER_TIMEOUT_MILLIS = 1_000;
     private static final long MAX_SKEW_MILLIS = 10_000;
-    private static final int REDELIVERY_RECORDS = 100;
+    private static final int MAX_HINTS = 100;
 
     private final VirtualTime time = new VirtualTime();
     private final Firewall firewall = new Firewall();
@@ -76,13 +76,7 @@ public final class SimulatedCluster {
         Node node = nodes.get(member);
         int start = ++node.starts;
         ReplicationSettings settings = new ReplicationSettings(
-                member,
-                policy,
-                repair,
-                PEER_TIMEOUT_MILLIS,
-                REDELIVERY_RECORDS,
-                () -> Long.MAX_VALUE,
-                Retention.FOR_EVER);
+                member, policy, repair, PEER_TIMEOUT_MILLIS, MAX_HINTS, () -> Long.MAX_VALUE, Retention.FOR_EVER);
         ReplicationPorts ports =
                 new ReplicationPorts(new PartitionedReplicas(member, this), time.clock(), time.scheduler(), events);
         Backoff backoff = new Backoff(200, 5_000, entropy);

@@ -152,7 +152,7 @@ public final class HintedHandoff implements Hints {
         }
 
         private int mostRecords() {
-            int most = settings.redeliveryRecords();
+            int most = settings.maxHints();
             return node.equals(settings.self()) ? Math.max(OWN_RECORDS, most) : most;
         }
 
