@@ -52,7 +52,7 @@ final class ClockMutants {
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-purges", "A node with a wrong clock removes tombstones.")
-                    .in("replication/repair/OldRecords.java", "|| !clock.isConfirmed()", "")
+                    .in("replication/repair/TombstoneGuard.java", "|| !clock.isConfirmed()", "")
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-drops-hints", "A node with a wrong clock drops hints that have ended.")

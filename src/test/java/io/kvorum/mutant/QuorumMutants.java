@@ -146,7 +146,7 @@ final class QuorumMutants {
                             "purged-while-older-is-under-way",
                             "A tombstone goes while others may pass on what the node held until then.")
                     .in(
-                            "replication/repair/OldRecords.java",
+                            "replication/repair/TombstoneGuard.java",
                             "clock.nanoTime() - changedNanos <",
                             "clock.nanoTime() - clock.nanoTime() >")
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),
@@ -154,13 +154,13 @@ final class QuorumMutants {
                             "purged-while-a-crash-may-undo-it",
                             "A tombstone goes while a log still has what the node gave to others.")
                     .in(
-                            "replication/repair/OldRecords.java",
+                            "replication/repair/TombstoneGuard.java",
                             "snapshotWanted = !givenAreGone.getAsBoolean();",
                             "snapshotWanted = false;")
-                    .caughtByTest("replication.repair.OldRecordsTest", KEEPS_TOMBSTONES),
+                    .caughtByTest("replication.repair.TombstoneGuardTest", KEEPS_TOMBSTONES),
             Mutant.of("value-purged", "An old value is removed like a tombstone.")
                     .in(
-                            "replication/repair/OldRecords.java",
+                            "replication/repair/TombstoneGuard.java",
                             "(!held.hasValueAt(retention.forgettableMillis(now))\n",
                             "(held.length() > 0\n")
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),

@@ -35,7 +35,7 @@ final class RoomMutants {
             Mutant.of(
                             "early-purge-after-late-delete",
                             "A tombstone goes early although it has only just replaced a value.")
-                    .in("replication/repair/OldRecords.java", "replacedLate.note(record.key());", "")
+                    .in("replication/repair/TombstoneGuard.java", "replacedLate.note(record.key());", "")
                     .caughtByTest(
                             ROOM + "tombstone_stays_while_a_value_that_it_replaced_late_may_be_under_way",
                             "a copy must arrive after the purge"),
@@ -47,7 +47,7 @@ final class RoomMutants {
             Mutant.of(
                             "early-purge-undone-by-departed-node",
                             "A value below the purge horizon is taken from a node that has left.")
-                    .in("replication/repair/OldRecords.java", "<= purged", "< 0")
+                    .in("replication/repair/TombstoneGuard.java", "<= purged", "< 0")
                     .caughtByTest(
                             ROOM + "node_that_has_left_cannot_undo_an_early_purge",
                             "the node must be away during an early purge"),
@@ -72,7 +72,7 @@ final class RoomMutants {
                     .in("replication/repair/PurgeEvidence.java", "witnesses >= witnessesNeeded", "witnesses > 0")
                     .caughtByTest(PURGE_SEEDS, "several disks must be rolled back beside a full node"),
             Mutant.of("horizon-not-inherited", "A new or rebuilt node knows nothing of earlier purges.")
-                    .in("replication/repair/OldRecords.java", "engine.purgeFiles().inherit(horizon);", "")
+                    .in("replication/repair/TombstoneGuard.java", "engine.purgeFiles().inherit(horizon);", "")
                     .caughtByTest(PURGE_SEEDS, "a disk must be rolled back after the other machines were replaced"),
             Mutant.of(
                             "newcomer-vouches-for-old-files",

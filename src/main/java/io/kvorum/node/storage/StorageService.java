@@ -10,8 +10,8 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.repair.OldRecords;
 import io.kvorum.replication.repair.ReservedRecords;
+import io.kvorum.replication.repair.TombstoneGuard;
 import io.kvorum.replication.watch.MemberJournal;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
@@ -47,7 +47,7 @@ public final class StorageService {
     private final StoreWalks walks;
     private final StoreWalks reservedWalks;
     private final DigestScans digestScans;
-    private final OldRecords old;
+    private final TombstoneGuard old;
     private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
     private final MemberJournal journal;
@@ -63,7 +63,7 @@ public final class StorageService {
         this.walks = new StoreWalks(engine::walk, false, limits.pageRecords(), clock);
         this.reservedWalks = new StoreWalks(engine::walk, true, limits.pageRecords(), clock);
         this.digestScans = new DigestScans(engine::walk, limits.digestSlices(), clock, ports.scheduler());
-        this.old = new OldRecords(engine, retention, clock);
+        this.old = new TombstoneGuard(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.journal = new MemberJournal(engine, ports);

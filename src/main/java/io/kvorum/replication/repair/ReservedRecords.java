@@ -20,11 +20,11 @@ public final class ReservedRecords {
     private static final int AT_ONCE = 128;
 
     private final StorageEngine engine;
-    private final OldRecords old;
+    private final TombstoneGuard old;
     private final Retention retention;
     private final Clock clock;
 
-    public ReservedRecords(StorageEngine engine, OldRecords old, Retention retention, Clock clock) {
+    public ReservedRecords(StorageEngine engine, TombstoneGuard old, Retention retention, Clock clock) {
         this.engine = engine;
         this.old = old;
         this.retention = retention;

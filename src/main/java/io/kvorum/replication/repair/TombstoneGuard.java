@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * removed what others have taken over: whoever read the former state here may still be passing it on, and only the tombstone
  * tells that it was deleted. Used on the storage loop.
  */
-public final class OldRecords {
+public final class TombstoneGuard {
     /** The horizon rises in such steps, so that one walk seldom has to write it twice. */
     private static final long HORIZON_STEP_MILLIS = 10_000;
 
@@ -48,7 +48,7 @@ public final class OldRecords {
     /** Whether tombstones wait for a snapshot without what was given away. */
     private boolean snapshotWanted;
 
-    public OldRecords(StorageEngine engine, Retention retention, Clock clock) {
+    public TombstoneGuard(StorageEngine engine, Retention retention, Clock clock) {
         this.engine = engine;
         this.retention = retention;
         this.clock = clock;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What speaks against removing a tombstone, on a disk that works when it is told to. */
-class OldRecordsTest {
+class TombstoneGuardTest {
     private static final Retention RETENTION = new Retention(1_000_000, 1_000, 100, 0);
 
     private final VirtualTime time = new VirtualTime();
