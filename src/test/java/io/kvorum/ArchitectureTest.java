@@ -193,7 +193,7 @@ class ArchitectureTest {
                 + "(node\\.([a-z]+\\.)?((Coordinator|Home|Request|Storage)(Service|Verticle)|OwnStorage)|peer\\.Peers"
                 + "|replication\\.(Rounds|[a-z]+)|storage)\\..*");
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
-                + "|Members\\.(levels|startup)|LevelWatch\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
+                + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
                 + "|Peers\\.(settings|link|isLearning|tellsOf)"
                 + "|Paxos\\.proposer|Rounds\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()

@@ -15,7 +15,7 @@ import io.kvorum.http.server.AnswerDate;
 import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.PauseDetector;
 import io.kvorum.http.server.ReservedConnections;
-import io.kvorum.http.server.UploadWatch;
+import io.kvorum.http.server.UploadTimeout;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.protocol.PeerCalls;
@@ -50,7 +50,7 @@ final class Exchanges {
     private final ReservedConnections reserved;
     private final Admission admission;
     private final Guard guard;
-    private final UploadWatch uploads;
+    private final UploadTimeout uploads;
     private final PauseDetector pauses;
     private final RequestIds ids = new RequestIds();
     private final AnswerDate date;
@@ -80,7 +80,7 @@ final class Exchanges {
         this.reserved = reserved;
         this.admission = admission;
         this.guard = guard;
-        this.uploads = new UploadWatch(config.http().idleTimeoutMs(), scheduler, this::isStopping);
+        this.uploads = new UploadTimeout(config.http().idleTimeoutMs(), scheduler, this::isStopping);
         this.pauses = new PauseDetector(clock, scheduler, config.quorum().timeoutMs());
         this.date = new AnswerDate(clock);
         this.lastAnswerNanos = clock.nanoTime() - MOMENT_NANOS;
@@ -106,7 +106,7 @@ final class Exchanges {
         return admission.bodies();
     }
 
-    UploadWatch uploads() {
+    UploadTimeout uploads() {
         return uploads;
     }
 

@@ -20,7 +20,7 @@ import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StartingFiles;
 import io.kvorum.node.state.StoredState;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Repair;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -135,7 +135,7 @@ final class CoordinatorVerticle extends VerticleBase {
         service = begun;
         fronts.forEach(front -> front.begin(begun));
         Membership membership = begun.members().membership();
-        VoterWatch voters = begun.paxos().voters();
+        VoterMonitor voters = begun.paxos().voters();
         membership.addListener((after, before, now) -> {
             if (!before.nodes().equals(now.nodes())) {
                 Audit.event("members", "epoch", after.epoch(), "members", after.members());

@@ -17,8 +17,8 @@ import io.kvorum.quorum.Quorum;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.members.IncarnationWatch;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.PurgeStatus;
@@ -60,8 +60,8 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     private final PeerSettings settings;
     private final PeerHttp http;
     private final Membership membership;
-    private final IncarnationWatch incarnations;
-    private final LevelWatch levelWatch;
+    private final IncarnationMonitor incarnationMonitor;
+    private final LevelMonitor levelMonitor;
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final Entropy entropy;
@@ -85,28 +85,34 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     }
 
     /**
-     * @param incarnations what this node knows of the others' lives, and they of its own
-     * @param levelWatch the levels that this node and the others speak
+     * @param incarnationMonitor what this node knows of the others' lives, and they of its own
+     * @param levelMonitor the levels that this node and the others speak
      * @param soon runs a task when the loop has dealt with what has arrived by now
      */
     public Peers(
             Wire wire,
             PeerSettings settings,
             Membership membership,
-            IncarnationWatch incarnations,
-            LevelWatch levelWatch,
+            IncarnationMonitor incarnationMonitor,
+            LevelMonitor levelMonitor,
             Clock clock,
             Consumer<Runnable> soon,
             Entropy entropy) {
         this.settings = settings;
         this.membership = membership;
-        this.incarnations = incarnations;
-        this.levelWatch = levelWatch;
+        this.incarnationMonitor = incarnationMonitor;
+        this.levelMonitor = levelMonitor;
         this.clock = clock;
         this.soon = soon;
         this.entropy = entropy;
         this.http = new PeerHttp(
-                wire, settings, membership::topology, incarnations::lives, levelWatch::levels, entropy, this::observe);
+                wire,
+                settings,
+                membership::topology,
+                incarnationMonitor::lives,
+                levelMonitor::levels,
+                entropy,
+                this::observe);
         connect(membership.topology().nodes());
     }
 
@@ -432,15 +438,16 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         if (node == null || life == null) {
             return;
         }
-        if (incarnations.isNews(node, life, knows)) {
+        if (incarnationMonitor.isNews(node, life, knows)) {
             // Set first: a front loop that sees the new lives must see that they are not on disk yet.
             Promise<Void> heard = Promise.promise();
             hearing = heard.future();
-            Coordinator.guarded(() -> incarnations.hear(node, life, knows)).onComplete(heard);
+            Coordinator.guarded(() -> incarnationMonitor.hear(node, life, knows))
+                    .onComplete(heard);
         }
         String levels = response.header(InternalHeaders.LEVEL);
-        if (levelWatch.isNews(node, levels) && tellsOf(membership.topology(), response)) {
-            levelWatch.hear(node, levels);
+        if (levelMonitor.isNews(node, levels) && tellsOf(membership.topology(), response)) {
+            levelMonitor.hear(node, levels);
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 final class ClockMutants {
     private static final String CLOCK = "cluster/ClusterClock.java";
     private static final String COMPARISON = "cluster/ClockComparison.java";
-    private static final String WATCH = "replication/members/ClockWatch.java";
+    private static final String WATCH = "replication/members/ClockMonitor.java";
     private static final String REQUESTS = "node/coordinator/RequestService.java";
     private static final String CONFIRMED = "ports.clock().isConfirmed()";
     private static final String SCHEDULES = "sim.expiry.ClockSchedulesTest";

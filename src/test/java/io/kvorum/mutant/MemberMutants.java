@@ -37,7 +37,8 @@ final class MemberMutants {
                             "A founder goes on rising although a member has come that speaks less.")
                     .in("cluster/Levels.java", ".reduce(agreed, Math::min)", ".reduce(agreed, Math::max)")
                     .caughtByTest(
-                            "replication.members.LevelWatchTest", "the member must come within two writes to the disk"),
+                            "replication.members.LevelMonitorTest",
+                            "the member must come within two writes to the disk"),
             Mutant.of("older-member-counts", "The answers of a member count that speaks less than the cluster uses.")
                     .in("peer/PeerHttp.java", "!own.isTooLittle(told)", "true")
                     .caughtByTest(FOUNDING, START_TOGETHER),
@@ -52,9 +53,9 @@ final class MemberMutants {
                     .caughtByTest(
                             "replication.transfer.RangeTransferTest", "one simulated cluster in some hundred shows it"),
             Mutant.of("empty-disk-answers-at-once", "A node answers reads before it knows that it lost nothing.")
-                    .in("replication/members/IncarnationWatch.java", "        readGate.unconfirmed();\n", "")
+                    .in("replication/members/IncarnationMonitor.java", "        readGate.unconfirmed();\n", "")
                     .caughtByTest(
-                            "replication.members.IncarnationWatchTest",
+                            "replication.members.IncarnationMonitorTest",
                             "a member's first call tells the node; no simulated read was sooner before seed 616"),
             Mutant.of("lost-ranges-not-received", "A node that learns that it lost data receives nothing anew.")
                     .in(COORDINATOR, BEHIND, "        storage.renewActor();\n")
@@ -74,11 +75,11 @@ final class MemberMutants {
                             "a write must come between the loss of a replica and its keys, without a context"),
             Mutant.of("actor-kept-on-one-witness", "A node keeps its actor once one member finds nothing wrong.")
                     .in(
-                            "replication/members/IncarnationWatch.java",
+                            "replication/members/IncarnationMonitor.java",
                             ".allMatch(id -> id.equals(self) || (witnesses.contains(id) && informed.contains(id)))",
                             ".anyMatch(id -> id.equals(self) ? topology.members().size() == 1 : witnesses.contains(id))")
                     .caughtByTest(
-                            "replication.members.IncarnationWatchTest",
+                            "replication.members.IncarnationMonitorTest",
                             "no simulated node on old files met only one that was away before seed 400"),
             Mutant.of("passed-over-range-counts-as-held", "A node that never received a range says that it holds it.")
                     .in("replication/transfer/ReadGate.java", "now.passedOver.contains(epoch)", "false")

@@ -30,7 +30,10 @@ final class ReservedPurgeMutants {
                     .in("replication/repair/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
                     .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::admits)", "false")
                     .in("replication/repair/PurgePermit.java", "unverified.isEmpty()", "true")
-                    .in("replication/repair/IncarnationAdvance.java", "members.incarnations().isKnownToAll()", "true")
+                    .in(
+                            "replication/repair/IncarnationAdvance.java",
+                            "members.incarnationMonitor().isKnownToAll()",
+                            "true")
                     .caughtByTest(
                             SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
                             "the silent member must hold a value"),
@@ -89,7 +92,7 @@ final class ReservedPurgeMutants {
                             "departed-node-keeps-reserved-keys",
                             "A node that has left keeps its reserved keys, and comes back with them.")
                     .in(
-                            "replication/paxos/voters/VoterWatch.java",
+                            "replication/paxos/voters/VoterMonitor.java",
                             "now.lists().releases(host.id(), next.lists())",
                             "false")
                     .caughtByTest(

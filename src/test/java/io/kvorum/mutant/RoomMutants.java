@@ -59,7 +59,10 @@ final class RoomMutants {
             Mutant.of(
                             "purge-without-witnesses",
                             "A node agrees to a purge although a member would not recognize its old files.")
-                    .in("replication/repair/IncarnationAdvance.java", "members.incarnations().isKnownToAll()", "true")
+                    .in(
+                            "replication/repair/IncarnationAdvance.java",
+                            "members.incarnationMonitor().isKnownToAll()",
+                            "true")
                     .caughtByTest(
                             ROLLBACK + "nothing_is_purged_while_a_member_could_vouch_for_the_old_files",
                             "one link must be cut for a whole purge"),
@@ -77,7 +80,7 @@ final class RoomMutants {
             Mutant.of(
                             "newcomer-vouches-for-old-files",
                             "A member that never knew a node lets it serve unchecked files.")
-                    .in("replication/members/IncarnationWatch.java", "!atStart.isNode(node)", "false")
+                    .in("replication/members/IncarnationMonitor.java", "!atStart.isNode(node)", "false")
                     .caughtByTest(
                             ROLLBACK + "member_that_joined_while_the_node_was_down_cannot_vouch_for_its_files",
                             "the members must change while the node is down"),

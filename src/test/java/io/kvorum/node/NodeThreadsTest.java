@@ -17,7 +17,7 @@ import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.HintedHandoff;
@@ -106,7 +106,7 @@ class NodeThreadsTest {
             SeededEntropy entropy = new SeededEntropy(1);
             ReadGate readGate = new ReadGate("node0");
             membership = new Membership(initial, Rings.USUAL, 1, topology -> Future.succeededFuture());
-            IncarnationWatch lifeWatch = new IncarnationWatch(
+            IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
                     "node0",
                     initial,
                     Lives.of(Life.first(entropy)),
@@ -119,7 +119,7 @@ class NodeThreadsTest {
                     call -> Promise.<Wire.Reply>promise().future(),
                     new PeerSettings("node0", "127.0.0.1:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000),
                     membership,
-                    lifeWatch,
+                    incarnationMonitor,
                     ForgottenLevels.watch("node0", initial),
                     time.clock(),
                     Runnable::run,
@@ -178,7 +178,7 @@ class NodeThreadsTest {
     }
 
     /** Keeps no lives. */
-    private static final class NoStore implements IncarnationWatch.Store {
+    private static final class NoStore implements IncarnationMonitor.Store {
         @Override
         public Future<Void> save(Lives changed) {
             return Future.succeededFuture();

@@ -7,8 +7,8 @@ import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
-import io.kvorum.replication.members.IncarnationWatch;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Placement;
@@ -39,7 +39,7 @@ class FrontLinksTest {
     private final Topology own = Topology.initial(List.of(SELF, OTHER));
     private Future<Void> saving = Future.succeededFuture();
     private final Membership membership = new Membership(own, Rings.USUAL, 8, saved -> saving);
-    private final IncarnationWatch incarnations = new IncarnationWatch(
+    private final IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
             SELF.id(),
             own,
             Lives.of(Life.first(entropy)),
@@ -48,12 +48,12 @@ class FrontLinksTest {
             entropy,
             new ReadGate(SELF.id()),
             known -> {});
-    private final LevelWatch levels = ForgottenLevels.watch(SELF.id(), own);
+    private final LevelMonitor levels = ForgottenLevels.watch(SELF.id(), own);
     private final Peers peers = new Peers(
             this::answered,
             new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000),
             membership,
-            incarnations,
+            incarnationMonitor,
             levels,
             home.clock(),
             Runnable::run,
@@ -63,7 +63,7 @@ class FrontLinksTest {
             new FrontLinks(
                     peers,
                     new QueuedHome(),
-                    new FrontLinks.Known(membership::topology, incarnations::lives, levels::levels),
+                    new FrontLinks.Known(membership::topology, incarnationMonitor::lives, levels::levels),
                     this::answered,
                     home.clock(),
                     Runnable::run,
@@ -105,7 +105,7 @@ class FrontLinksTest {
         headers.put(InternalHeaders.EPOCH, Long.toString(theirs.epoch()));
         headers.put(InternalHeaders.TOPOLOGY, theirs.digest());
         headers.put(InternalHeaders.LIFE, theirLives.ownText());
-        headers.put(InternalHeaders.KNOWS, incarnations.lives().ownText());
+        headers.put(InternalHeaders.KNOWS, incarnationMonitor.lives().ownText());
         headers.put(InternalHeaders.LEVEL, levels.levels().ownText());
         Buffer body = call.path().equals("/internal/replicate")
                 ? Buffer.buffer("{\"ok\":true}\n")
@@ -161,7 +161,7 @@ class FrontLinksTest {
         runBothLoops();
 
         assertThat(stored.succeeded()).isTrue();
-        assertThat(incarnations.lives().knownText(OTHER.id())).isEqualTo(theirLives.ownText());
+        assertThat(incarnationMonitor.lives().knownText(OTHER.id())).isEqualTo(theirLives.ownText());
     }
 
     @Test

@@ -11,7 +11,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
@@ -94,7 +94,7 @@ class PeersTest {
 
     private Peers peers() {
         Lives lives = Lives.of(Life.first(entropy));
-        IncarnationWatch watch = new IncarnationWatch(
+        IncarnationMonitor watch = new IncarnationMonitor(
                 SELF.id(),
                 own,
                 lives,

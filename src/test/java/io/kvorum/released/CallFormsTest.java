@@ -26,7 +26,7 @@ import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.Replicas.Held;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.PurgeRequest;
 import io.kvorum.replication.repair.PurgeRequest.Tombstone;
@@ -87,7 +87,7 @@ class CallFormsTest {
         Topology members = Topology.initial(List.of(new Member("node1", "kv1:1"), new Member("node2", "kv2:2")));
         Lives lives = Lives.of(new Life(1, 1, "77aa02c1b3d4e5f6")).heard("node2", new Life(2, 9, "a6b1c2d3e4f50617"));
         Entropy entropy = () -> 0x5f0c2a9be1d34c77L;
-        IncarnationWatch watch = new IncarnationWatch(
+        IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 members,
                 lives,

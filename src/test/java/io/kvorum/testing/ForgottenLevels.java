@@ -3,14 +3,14 @@ package io.kvorum.testing;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.LevelMonitor;
 import io.vertx.core.Future;
 
 /** Keeps no levels and shows them to nobody, for tests that ask for none. */
-public final class ForgottenLevels implements LevelWatch.Ports {
+public final class ForgottenLevels implements LevelMonitor.Ports {
     /** Of a node that speaks the first level. */
-    public static LevelWatch watch(String node, Topology topology) {
-        return new LevelWatch(topology, first(node), new ForgottenLevels());
+    public static LevelMonitor watch(String node, Topology topology) {
+        return new LevelMonitor(topology, first(node), new ForgottenLevels());
     }
 
     /** A node that speaks the first level. */

@@ -12,14 +12,14 @@ import java.util.function.LongConsumer;
  * Reads one request's body line by line, and no faster than somebody takes the lines: it may be longer than any memory. Used on one
  * event loop.
  */
-public final class BodyLines implements UploadWatch.Upload {
+public final class BodyLines implements UploadTimeout.Upload {
     /** So much waits to be taken before the client has to pause; a longer line comes whole all the same. */
     private static final int ENOUGH_BYTES = 256 * 1024;
 
     private final HttpServerRequest request;
     private final LineItems lines;
     private final LongConsumer memory;
-    private final UploadWatch uploads;
+    private final UploadTimeout uploads;
     private final Runnable listener;
     private Scheduler.Cancellable watch;
     private KvorumException failure;
@@ -35,7 +35,7 @@ public final class BodyLines implements UploadWatch.Upload {
      * @param listener hears that there are new lines, or that the body has ended in any way
      */
     public BodyLines(
-            HttpServerRequest request, int longest, LongConsumer memory, UploadWatch uploads, Runnable listener) {
+            HttpServerRequest request, int longest, LongConsumer memory, UploadTimeout uploads, Runnable listener) {
         this.request = request;
         this.lines = new LineItems(longest);
         this.memory = memory;

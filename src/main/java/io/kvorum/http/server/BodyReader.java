@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /** Collects one request's body up to a limit. Used on one event loop. */
-public final class BodyReader implements UploadWatch.Upload {
+public final class BodyReader implements UploadTimeout.Upload {
     private static final byte[] EMPTY = new byte[0];
     /** How much of a body that nobody wants is let pass, so that its sender gets to read the answer. */
     private static final long MAX_DISCARDED = 32L * 1024 * 1024;

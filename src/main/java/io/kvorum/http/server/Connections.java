@@ -26,7 +26,7 @@ public final class Connections {
 
     private final ServerLoad load;
     private final ReservedConnections reserved;
-    private final SilenceWatch silence;
+    private final IdleTimeout silence;
     /** Made with the first connection, for all. */
     private AnswerBuffers buffers;
 
@@ -37,7 +37,7 @@ public final class Connections {
     public Connections(ServerLoad load, long idleMillis, long patienceMillis, Scheduler scheduler) {
         this.load = load;
         this.reserved = new ReservedConnections(load.limits().open(), patienceMillis, scheduler);
-        this.silence = new SilenceWatch(idleMillis, scheduler);
+        this.silence = new IdleTimeout(idleMillis, scheduler);
     }
 
     /** Those beyond the limit. */
@@ -86,7 +86,7 @@ public final class Connections {
     public static void setFollowing(HttpConnection connection, boolean following) {
         VertxNetty.handlerContext(connection)
                 .channel()
-                .attr(SilenceWatch.FOLLOWING)
+                .attr(IdleTimeout.FOLLOWING)
                 .set(following);
     }
 

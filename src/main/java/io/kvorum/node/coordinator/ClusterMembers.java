@@ -24,7 +24,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
@@ -42,7 +42,7 @@ final class ClusterMembers implements Members.Ports {
     /** Operators filter their logs by these two names. */
     private static final Logger LEVELS = LoggerFactory.getLogger("io.kvorum.node.ClusterLevels");
 
-    private static final Logger CLOCK = LoggerFactory.getLogger("io.kvorum.node.ClockWatch");
+    private static final Logger CLOCK = LoggerFactory.getLogger("io.kvorum.node.ClockMonitor");
     /** By then all that are up have said which levels they speak. */
     private static final long LEVELS_MILLIS = 10_000;
 
@@ -87,7 +87,7 @@ final class ClusterMembers implements Members.Ports {
                         address,
                         new Placement(starting.quorum().n(), config.cluster().vnodes())),
                 members.membership(),
-                members.incarnations(),
+                members.incarnationMonitor(),
                 members.levels(),
                 ports.clock(),
                 ports.scheduler()::soon,
@@ -112,11 +112,11 @@ final class ClusterMembers implements Members.Ports {
     }
 
     /** Has this answer what other nodes and operators ask about members. */
-    void addTo(HandlerTable handlers, ReplicationPorts replication, VoterWatch voters, ClusterViews views) {
+    void addTo(HandlerTable handlers, ReplicationPorts replication, VoterMonitor voters, ClusterViews views) {
         Membership membership = members.membership();
         Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
                 change -> change.compose(changed -> peers.announce()).map(told -> views.current());
-        handlers.on(CoordinatorMessages.Hear.class, told -> members.incarnations()
+        handlers.on(CoordinatorMessages.Hear.class, told -> members.incarnationMonitor()
                         .hear(told.node(), told.life(), told.knows()))
                 .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
                 .on(
@@ -130,7 +130,7 @@ final class ClusterMembers implements Members.Ports {
                 .on(CoordinatorMessages.GetCluster.class, get -> Future.succeededFuture(views.current()));
     }
 
-    private Future<Topology> admit(CoordinatorMessages.Join join, VoterWatch voters) {
+    private Future<Topology> admit(CoordinatorMessages.Join join, VoterMonitor voters) {
         Membership membership = members.membership();
         Applicant applicant = join.applicant();
         if (applicant == null) {
@@ -159,7 +159,7 @@ final class ClusterMembers implements Members.Ports {
         return Future.succeededFuture();
     }
 
-    private Future<Void> confirm(ReplicationPorts replication, VoterWatch voters) {
+    private Future<Void> confirm(ReplicationPorts replication, VoterMonitor voters) {
         long deadlineNanos = replication.nanosIn(config.quorum().timeoutMs());
         return members.levels()
                 .reached(Level.CONDITIONAL_WRITES, replication, deadlineNanos)

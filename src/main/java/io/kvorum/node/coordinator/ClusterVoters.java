@@ -21,7 +21,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.Dot;
@@ -51,12 +51,12 @@ final class ClusterVoters implements PaxosPorts {
         this.replicas = replicas;
         this.batchBytes = limits.batchBytes();
         this.topology = members.membership()::topology;
-        this.thisStart = members.incarnations().lives().ownText() + "/";
+        this.thisStart = members.incarnationMonitor().lives().ownText() + "/";
     }
 
     /** Has this answer what other nodes ask. */
     void addTo(HandlerTable handlers, Paxos paxos) {
-        VoterWatch watch = paxos.voters();
+        VoterMonitor watch = paxos.voters();
         handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
                 .on(CoordinatorMessages.BorrowTurn.class, asked -> paxos.lendTurn(asked.key(), asked.deadlineNanos()))
                 .on(CoordinatorMessages.UsesTurn.class, asked -> Future.succeededFuture(paxos.usesTurn(asked.key())))
@@ -65,7 +65,7 @@ final class ClusterVoters implements PaxosPorts {
                 .on(CoordinatorMessages.GiveReserved.class, give -> give(watch, give.pull()));
     }
 
-    private Future<TransferPage> give(VoterWatch watch, Pull pull) {
+    private Future<TransferPage> give(VoterMonitor watch, Pull pull) {
         String cursor = pull.cursor();
         if (!watch.gives(pull) || (cursor != null && !cursor.startsWith(thisStart))) {
             return Future.succeededFuture();

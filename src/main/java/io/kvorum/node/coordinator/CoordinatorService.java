@@ -33,7 +33,7 @@ import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.Paxos;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.Repair;
 import io.kvorum.replication.transfer.RangeTransfer;
@@ -118,7 +118,8 @@ public final class CoordinatorService {
         views = new ClusterViews(config, members.membership(), peers(), moves::status, ports.clock());
         Placement placement =
                 new Placement(starting.quorum().n(), config.cluster().vnodes());
-        VoterWatch.Host voter = new VoterWatch.Host(settings, placement, members, moves, scheduler, ports.entropy());
+        VoterMonitor.Host voter =
+                new VoterMonitor.Host(settings, placement, members, moves, scheduler, ports.entropy());
         paxos = new Paxos(voter, starting.voter(), replication, voters, view::layout, hints, largeReads);
         coordinator = coordinator(config, settings, replication, hints, largeReads, ports);
         Repair.Host host = new Repair.Host(
@@ -154,7 +155,7 @@ public final class CoordinatorService {
     /** In this order they hear of a change. */
     private void listenTo(Members members, TopologyListener log) {
         Membership membership = members.membership();
-        List.of(peers(), members.clocks(), members.local(), transfer, members.incarnations(), members.levels())
+        List.of(peers(), members.clocks(), members.local(), transfer, members.incarnationMonitor(), members.levels())
                 .forEach(membership::addListener);
         repair.listeners().forEach(membership::addListener);
         // After the transfer: whoever knows the new topology must find the read gate in step with it.

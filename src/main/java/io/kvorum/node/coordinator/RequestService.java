@@ -7,8 +7,8 @@ import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.ReplicaObserver;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.members.ClockWatch;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.ClockMonitor;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.StartupGate;
 import io.kvorum.replication.paxos.Proposer;
@@ -33,8 +33,8 @@ final class RequestService {
     private final Coordinator coordinator;
     private final Proposer proposer;
     private final StartupGate startup;
-    private final LevelWatch levels;
-    private final ClockWatch clocks;
+    private final LevelMonitor levels;
+    private final ClockMonitor clocks;
     private final OwnStorage storage;
     private final ReplicationPorts ports;
     private final HandlerTable handlers = new HandlerTable("The coordinator of requests")

@@ -22,7 +22,7 @@ import io.kvorum.node.state.NodeView;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.moves.Moves;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.QuotaUsage;
@@ -47,7 +47,7 @@ public final class StatusService {
     private final NodeHealth health;
     private final Supplier<Quotas> quotas;
     private final Supplier<OldFilesStatus> oldFiles;
-    private final VoterWatch voters;
+    private final VoterMonitor voters;
     private final Moves moves;
     private final Supplier<String> accounts;
     private final ClusterClock clock;
@@ -59,7 +59,7 @@ public final class StatusService {
             ClusterViews views,
             Peers peers,
             NodeView view,
-            VoterWatch voters,
+            VoterMonitor voters,
             Moves moves,
             Supplier<String> accounts,
             ClusterClock clock,

@@ -7,9 +7,9 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.peer.Peers;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.ring.Ring;
@@ -31,7 +31,7 @@ public final class ClusterMeters {
             Peers peers,
             Supplier<Number> waitingForPeers,
             Membership membership,
-            LevelWatch levels,
+            LevelMonitor levels,
             HintedHandoff hintedHandoff,
             AntiEntropy antiEntropy) {
         Gauge.builder("kvorum.topology.epoch", membership, held ->
@@ -72,7 +72,7 @@ public final class ClusterMeters {
     }
 
     /** Shows whether conditional writes wait for voters. */
-    public static void register(MeterRegistry registry, VoterWatch voters) {
+    public static void register(MeterRegistry registry, VoterMonitor voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description("1 while the Paxos voters are changing or this node is catching up before it can vote")
                 .register(registry);

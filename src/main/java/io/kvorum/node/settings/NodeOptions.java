@@ -20,7 +20,7 @@ import io.kvorum.replication.Forwarder;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.members.LevelWatch;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.ring.Placement;
 import io.kvorum.runtime.HeapRegions;
 import io.kvorum.runtime.MachineMemory;
@@ -137,7 +137,8 @@ public final class NodeOptions {
     }
 
     /** The forwarder of one loop. It gives ids to writes once all members know them. */
-    public static Forwarder forwarder(KvorumConfig config, LevelWatch levels, ReplicationPorts ports, Entropy entropy) {
+    public static Forwarder forwarder(
+            KvorumConfig config, LevelMonitor levels, ReplicationPorts ports, Entropy entropy) {
         boolean repeats = config.quorum().retryWrites() && config.conflicts() == ConflictPolicy.LWW;
         return new Forwarder(ports, () -> repeats && levels.isReached(Level.RETRYABLE_WRITES), entropy::nextLong);
     }

@@ -22,16 +22,16 @@ public final class Members implements Subsystem {
     private final Ports ports;
     private final ReadGate readGate;
     private final Membership membership;
-    private final IncarnationWatch incarnations;
-    private final LevelWatch levels;
-    private final ClockWatch clocks;
+    private final IncarnationMonitor incarnationMonitor;
+    private final LevelMonitor levels;
+    private final ClockMonitor clocks;
     private final LocalMember local;
     private final StartupGate startup;
     /** Completes when a loss that recovery found is on disk. */
     private Future<Void> remembered;
 
     /** This node's disk, the other members, and the other parts of this node. */
-    public interface Ports extends TopologyStore, IncarnationWatch.Store, LevelWatch.Ports, ClockWatch.Ports {
+    public interface Ports extends TopologyStore, IncarnationMonitor.Store, LevelMonitor.Ports, ClockMonitor.Ports {
         /** This node has lost data, for others remember this incarnation of it. */
         void behind(Life remembered);
 
@@ -61,12 +61,12 @@ public final class Members implements Subsystem {
         this.ports = ports;
         this.readGate = readGate;
         membership = new Membership(start.topology(), start.quorum(), vnodes, ports);
-        incarnations = new IncarnationWatch(
+        incarnationMonitor = new IncarnationMonitor(
                 self, start.topology(), start.lives(), start.quorum(), ports, entropy, readGate, ports::behind);
-        levels = new LevelWatch(start.topology(), start.levels(), ports);
-        clocks = new ClockWatch(self, clock, start.topology(), ports);
+        levels = new LevelMonitor(start.topology(), start.levels(), ports);
+        clocks = new ClockMonitor(self, clock, start.topology(), ports);
         local = new LocalMember(member, () -> ports.attributes(levels.levels()), membership);
-        startup = new StartupGate(ports::pingAll, incarnations, ports::renewActor);
+        startup = new StartupGate(ports::pingAll, incarnationMonitor, ports::renewActor);
     }
 
     @Override
@@ -78,7 +78,7 @@ public final class Members implements Subsystem {
         }
         remembered = start.lostRecords() && start.alwaysAlone()
                 ? startAfterOwnLoss()
-                : incarnations.start(start.lostRecords());
+                : incarnationMonitor.start(start.lostRecords());
     }
 
     /**
@@ -88,7 +88,7 @@ public final class Members implements Subsystem {
      */
     private Future<Void> startAfterOwnLoss() {
         startup.settleActor();
-        return incarnations.start(false).compose(started -> ports.forgetLoss());
+        return incarnationMonitor.start(false).compose(started -> ports.forgetLoss());
     }
 
     /** To be called once all subsystems have started; completes when the member list is on disk. */
@@ -108,7 +108,7 @@ public final class Members implements Subsystem {
     public void tick() {
         clocks.report();
         ports.heartbeat();
-        incarnations.saveLossAgain();
+        incarnationMonitor.saveLossAgain();
         levels.advance();
         local.correct();
     }
@@ -130,15 +130,15 @@ public final class Members implements Subsystem {
         return membership;
     }
 
-    public IncarnationWatch incarnations() {
-        return incarnations;
+    public IncarnationMonitor incarnationMonitor() {
+        return incarnationMonitor;
     }
 
-    public LevelWatch levels() {
+    public LevelMonitor levels() {
         return levels;
     }
 
-    public ClockWatch clocks() {
+    public ClockMonitor clocks() {
         return clocks;
     }
 

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 public final class StartupGate {
     private final Supplier<Future<Void>> pingAll;
-    private final IncarnationWatch incarnations;
+    private final IncarnationMonitor incarnationMonitor;
     private final Runnable renewActor;
     /** Completes when all members that can be reached have been asked. */
     private Future<Void> contact = Future.succeededFuture();
@@ -24,9 +24,9 @@ public final class StartupGate {
      * @param pingAll asks every member that can be reached; never fails
      * @param renewActor has this node mint under another actor from the next write on
      */
-    public StartupGate(Supplier<Future<Void>> pingAll, IncarnationWatch incarnations, Runnable renewActor) {
+    public StartupGate(Supplier<Future<Void>> pingAll, IncarnationMonitor incarnationMonitor, Runnable renewActor) {
         this.pingAll = pingAll;
-        this.incarnations = incarnations;
+        this.incarnationMonitor = incarnationMonitor;
         this.renewActor = renewActor;
     }
 
@@ -72,13 +72,13 @@ public final class StartupGate {
      * @return fails with NOT_READY when a new node has heard from nobody
      */
     public Future<Void> acquainted() {
-        if (incarnations.isAcquainted() && (incarnations.isActorSettled() || contact.isComplete())) {
+        if (incarnationMonitor.isAcquainted() && (incarnationMonitor.isActorSettled() || contact.isComplete())) {
             return ended();
         }
         if (contact.isComplete()) {
             contact = pingAll.get();
         }
-        return contact.compose(asked -> incarnations.isAcquainted()
+        return contact.compose(asked -> incarnationMonitor.isAcquainted()
                 ? ended()
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY,
@@ -94,8 +94,8 @@ public final class StartupGate {
 
     /** Under the actor of a clean shutdown only once it is known that no later writes of it were forgotten. */
     public void settleActor() {
-        if (!incarnations.isActorSettled()) {
-            incarnations.actorRenewed();
+        if (!incarnationMonitor.isActorSettled()) {
+            incarnationMonitor.actorRenewed();
             renewActor.run();
         }
     }

@@ -6,9 +6,9 @@
  *       start of a node with its data; files and headers call it a <em>life</em>.
  *   <li>Member lists that differ are merged ({@code Membership}). Each node corrects its own entry ({@code LocalMember}).
  *   <li>A node that has started learns from what the others remember whether its disk was replaced or rolled back ({@code
- *       IncarnationWatch}). If so, it takes a new incarnation and actor, and receives all its ranges anew.
- *   <li>Pings compare the clocks ({@code ClockWatch}). A level is required once all speak it, and used once all require it ({@code
- *       LevelWatch}).
+ *       IncarnationMonitor}). If so, it takes a new incarnation and actor, and receives all its ranges anew.
+ *   <li>Pings compare the clocks ({@code ClockMonitor}). A level is required once all speak it, and used once all require it ({@code
+ *       LevelMonitor}).
  * </ol>
  *
  * <p>The invariants:

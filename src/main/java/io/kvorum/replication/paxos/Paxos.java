@@ -15,7 +15,7 @@ import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoteGate;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.HybridClock;
 import io.vertx.core.Future;
@@ -27,7 +27,7 @@ public final class Paxos implements Subsystem, TopologyListener {
     private static final long FIRST_PAUSE_MILLIS = 2;
     private static final long MAX_PAUSE_MILLIS = 200;
 
-    private final VoterWatch voters;
+    private final VoterMonitor voters;
     private final VoteGate gate;
     private final LocalAcceptor acceptor;
     private final LentTurns lent;
@@ -39,7 +39,7 @@ public final class Paxos implements Subsystem, TopologyListener {
      * @param layout the one that the coordinator goes by
      */
     public Paxos(
-            VoterWatch.Host host,
+            VoterMonitor.Host host,
             VoterState stored,
             ReplicationPorts ports,
             PaxosPorts rounds,
@@ -48,7 +48,7 @@ public final class Paxos implements Subsystem, TopologyListener {
             LargeReads largeReads) {
         ReplicationSettings settings = host.settings();
         Members members = host.members();
-        voters = new VoterWatch(host, stored, rounds);
+        voters = new VoterMonitor(host, stored, rounds);
         gate = new VoteGate(voters, members.membership()::layout, members.readGate());
         KeyQueues queues = new KeyQueues(ports);
         Silence silence = new Silence(ports);
@@ -107,7 +107,7 @@ public final class Paxos implements Subsystem, TopologyListener {
         return proposer;
     }
 
-    public VoterWatch voters() {
+    public VoterMonitor voters() {
         return voters;
     }
 

@@ -2,7 +2,7 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Members;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
@@ -64,7 +64,9 @@ final class IncarnationAdvance {
      * of this node.
      */
     <T> Future<T> ifWitnessed(Supplier<Future<T>> purge) {
-        return members.incarnations().flush().compose(saved -> isWitnessed() ? purge.get() : Future.succeededFuture());
+        return members.incarnationMonitor()
+                .flush()
+                .compose(saved -> isWitnessed() ? purge.get() : Future.succeededFuture());
     }
 
     private boolean isWitnessed() {
@@ -73,21 +75,21 @@ final class IncarnationAdvance {
     }
 
     private void noteWitnesses() {
-        if (members.incarnations().isKnownToAll()) {
+        if (members.incarnationMonitor().isKnownToAll()) {
             witnessedNanos = coveredNanos;
         }
     }
 
     private Future<?> advance() {
-        IncarnationWatch incarnations = members.incarnations();
-        if (!isEnabled() || !incarnations.isConfirmed()) {
+        IncarnationMonitor incarnationMonitor = members.incarnationMonitor();
+        if (!isEnabled() || !incarnationMonitor.isConfirmed()) {
             return Future.succeededFuture();
         }
         noteWitnesses();
         long askedNanos = ports.clock().nanoTime();
         return storage.lastCommit().compose(commit -> {
             Future<Boolean> covered =
-                    commit == coveredCommit ? incarnations.flush().map(true) : incarnations.advance();
+                    commit == coveredCommit ? incarnationMonitor.flush().map(true) : incarnationMonitor.advance();
             return covered.onSuccess(isCovered -> {
                 if (isCovered) {
                     coveredCommit = commit;

@@ -4,7 +4,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.repair.PurgeStatus.State;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.vertx.core.Future;
@@ -36,18 +36,18 @@ final class PurgeStatuses {
     }
 
     private State ownState() {
-        IncarnationWatch incarnations = host.members().incarnations();
-        if (incarnations.lives().isQuarantined()) {
+        IncarnationMonitor incarnationMonitor = host.members().incarnationMonitor();
+        if (incarnationMonitor.lives().isQuarantined()) {
             return State.QUARANTINED;
         }
-        if (!incarnations.isConfirmed()) {
+        if (!incarnationMonitor.isConfirmed()) {
             return null;
         }
         boolean isReceiving = host.members().readGate().isClosed();
         if (isReceiving && host.transfer().isRebuilding()) {
             return State.REBUILDING;
         }
-        if (!incarnations.hasHeardAll()) {
+        if (!incarnationMonitor.hasHeardAll()) {
             return State.UNVERIFIED;
         }
         return isReceiving ? State.RECEIVING : State.COMPLETE;

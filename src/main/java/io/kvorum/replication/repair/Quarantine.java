@@ -66,7 +66,7 @@ final class Quarantine implements PacedWalk.Visitor {
     void start() {
         boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
         if (mayHoldPurgedValues) {
-            members.incarnations().onQuarantine(this::begin);
+            members.incarnationMonitor().onQuarantine(this::begin);
         }
         if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
             members.readGate().guardSiblings();
@@ -125,7 +125,7 @@ final class Quarantine implements PacedWalk.Visitor {
         if (!exchanges.isEmpty()) {
             return Future.any(exchanges);
         }
-        return members.incarnations().lives().knownNodes().stream()
+        return members.incarnationMonitor().lives().knownNodes().stream()
                         .allMatch(node -> topology.lastKnown(node).isPresent())
                 ? Future.succeededFuture()
                 : Future.failedFuture("The member list is out of date");
@@ -168,7 +168,7 @@ final class Quarantine implements PacedWalk.Visitor {
     /** A check that began as a precaution ends as soon as a member vouches for the files. */
     @Override
     public boolean isDone() {
-        return !members.incarnations().lives().isQuarantined();
+        return !members.incarnationMonitor().lives().isQuarantined();
     }
 
     @Override
@@ -180,7 +180,7 @@ final class Quarantine implements PacedWalk.Visitor {
         }
         ports.listener().checkedOldFiles(keptInDoubt);
         if (!isDone()) {
-            members.incarnations().endQuarantine();
+            members.incarnationMonitor().endQuarantine();
         }
     }
 

@@ -116,7 +116,7 @@ public final class Repair implements Subsystem {
 
     /** Files that may be old are not handed over. */
     private Future<RecordWalk.Page> confirmedRecords(Predicate<String> wanted, String cursor) {
-        return host.members().incarnations().isConfirmed()
+        return host.members().incarnationMonitor().isConfirmed()
                 ? host.storage().walk(wanted, cursor)
                 : Future.failedFuture(UNCONFIRMED);
     }
@@ -188,7 +188,7 @@ public final class Repair implements Subsystem {
 
     /** Answers as {@link Nodes#received} says. Files that may be old give out no record. */
     public Future<Record> received(String key) {
-        return host.members().incarnations().isConfirmed()
+        return host.members().incarnationMonitor().isConfirmed()
                 ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
                 : Future.failedFuture(new KvorumException(FailureCode.NOT_READY, UNCONFIRMED));
     }

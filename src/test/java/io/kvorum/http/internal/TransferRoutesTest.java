@@ -16,7 +16,7 @@ import io.kvorum.http.health.HealthSource;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.TransferCodec;
-import io.kvorum.replication.members.IncarnationWatch;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.testing.ForgottenLevels;
@@ -86,7 +86,7 @@ class TransferRoutesTest {
 
     @Test
     void a_node_that_does_not_know_yet_whether_it_lost_anything_gives_nothing() {
-        IncarnationWatch watch = new IncarnationWatch(
+        IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 TOPOLOGY,
                 lives,

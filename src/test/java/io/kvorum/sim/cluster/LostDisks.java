@@ -54,6 +54,6 @@ final class LostDisks {
         return node.isUp()
                 && !node.process().isReceiving()
                 && node.process().coordinator() != null
-                && node.process().coordinator().members().incarnations().hasHeardAll();
+                && node.process().coordinator().members().incarnationMonitor().hasHeardAll();
     }
 }

@@ -305,7 +305,12 @@ class RollbackSchedulesTest {
         script.b.start();
         script.pass(25);
 
-        assertThat(script.b.process().coordinator().members().incarnations().isConfirmed())
+        assertThat(script.b
+                        .process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .isConfirmed())
                 .as("serves its files")
                 .isFalse();
         script.cut(script.a, script.b, false);

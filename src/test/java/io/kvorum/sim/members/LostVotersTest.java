@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.VotingStatus;
-import io.kvorum.replication.paxos.voters.VoterWatch;
+import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.request.ETags;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
@@ -121,7 +121,7 @@ class LostVotersTest {
         assertThat(script.create(1, KEY, "first")).isEqualTo("created");
     }
 
-    private VoterWatch watch(int at) {
+    private VoterMonitor watch(int at) {
         return script.node(at).process().coordinator().paxos().voters();
     }
 

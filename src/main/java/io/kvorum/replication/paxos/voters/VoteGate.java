@@ -14,9 +14,9 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Answers rounds by what {@link VoterWatch} has on disk. Asked with every step, so it works out a state only once. */
+/** Answers rounds by what {@link VoterMonitor} has on disk. Asked with every step, so it works out a state only once. */
 public final class VoteGate {
-    private final VoterWatch watch;
+    private final VoterMonitor watch;
     private final Supplier<Layout> members;
     private final ReadGate readGate;
     private View view;
@@ -82,7 +82,7 @@ public final class VoteGate {
     }
 
     /** @param members the layout of the member list in force */
-    public VoteGate(VoterWatch watch, Supplier<Layout> members, ReadGate readGate) {
+    public VoteGate(VoterMonitor watch, Supplier<Layout> members, ReadGate readGate) {
         this.watch = watch;
         this.members = members;
         this.readGate = readGate;

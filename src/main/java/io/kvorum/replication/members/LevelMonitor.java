@@ -22,7 +22,7 @@ import java.util.Map;
  *
  * <p>Used on the coordinator's event loop.
  */
-public final class LevelWatch implements TopologyListener {
+public final class LevelMonitor implements TopologyListener {
     private final Ports ports;
     /** What was heard and is not on disk yet, by node. */
     private final Map<String, String> news = new HashMap<>();
@@ -52,7 +52,7 @@ public final class LevelWatch implements TopologyListener {
     }
 
     /** @param levels as they are on disk */
-    public LevelWatch(Topology topology, Levels levels, Ports ports) {
+    public LevelMonitor(Topology topology, Levels levels, Ports ports) {
         this.topology = topology;
         this.levels = levels.heardOf(topology.nodeIds());
         this.ports = ports;

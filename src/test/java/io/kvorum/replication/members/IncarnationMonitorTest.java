@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class IncarnationWatchTest {
+class IncarnationMonitorTest {
     private static final String OTHER = "1-4-00000000000000aa";
 
     private final SeededEntropy entropy = new SeededEntropy(1);
@@ -30,7 +30,7 @@ class IncarnationWatchTest {
     private final List<Promise<Void>> lossSaves = new ArrayList<>();
     private Lives onDisk;
 
-    private final class Disk implements IncarnationWatch.Store {
+    private final class Disk implements IncarnationMonitor.Store {
         @Override
         public Future<Void> save(Lives lives) {
             saves.add(Promise.promise());
@@ -60,13 +60,13 @@ class IncarnationWatchTest {
                 .toList());
     }
 
-    private IncarnationWatch watch(int members, Lives lives, boolean lostRecords) {
+    private IncarnationMonitor watch(int members, Lives lives, boolean lostRecords) {
         return watch(members, 2, lives, lostRecords);
     }
 
-    private IncarnationWatch watch(int members, int w, Lives lives, boolean lostRecords) {
+    private IncarnationMonitor watch(int members, int w, Lives lives, boolean lostRecords) {
         onDisk = lives;
-        IncarnationWatch watch = new IncarnationWatch(
+        IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 members(members),
                 lives,
@@ -91,7 +91,7 @@ class IncarnationWatchTest {
 
     @Test
     void node_answers_no_reads_before_a_member_that_knew_it_finds_nothing_wrong() {
-        IncarnationWatch watch = watch(7, started, false);
+        IncarnationMonitor watch = watch(7, started, false);
         assertThat(answersReads()).isFalse();
 
         watch.hear("node2", OTHER, earlier.ownText());
@@ -102,7 +102,7 @@ class IncarnationWatchTest {
 
     @Test
     void new_node_answers_reads_once_so_many_members_never_knew_it() {
-        IncarnationWatch watch = watch(5, earlier, false);
+        IncarnationMonitor watch = watch(5, earlier, false);
 
         watch.hear("node2", OTHER, null);
         watch.hear("node3", OTHER, null);
@@ -116,7 +116,7 @@ class IncarnationWatchTest {
 
     @Test
     void disks_that_may_be_lost_together_are_not_enough_witnesses() {
-        IncarnationWatch watch = watch(3, 3, earlier, false);
+        IncarnationMonitor watch = watch(3, 3, earlier, false);
 
         watch.hear("node2", OTHER, null);
         assertThat(answersReads()).as("node2 may have lost its disk too").isFalse();
@@ -127,7 +127,7 @@ class IncarnationWatchTest {
 
     @Test
     void files_are_checked_for_a_newer_member_until_an_older_one_vouches_for_them() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
         List<String> checks = new ArrayList<>();
         watch.onQuarantine(() -> checks.add("begun"));
 
@@ -143,7 +143,7 @@ class IncarnationWatchTest {
 
     @Test
     void node_has_heard_all_only_once_the_last_member_has_spoken() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
 
         watch.hear("node2", OTHER, earlier.ownText());
         assertThat(watch.hasHeardAll()).isFalse();
@@ -154,7 +154,7 @@ class IncarnationWatchTest {
 
     @Test
     void member_that_has_only_just_heard_of_this_start_is_no_witness() {
-        IncarnationWatch watch = watch(5, started, false);
+        IncarnationMonitor watch = watch(5, started, false);
 
         watch.hear("node2", OTHER, started.ownText());
 
@@ -163,7 +163,7 @@ class IncarnationWatchTest {
 
     @Test
     void node_that_is_behind_takes_a_new_life_and_forgets_that_it_held_anything() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
 
         Future<Void> heard = watch.hear("node2", OTHER, started.ownText());
 
@@ -175,7 +175,7 @@ class IncarnationWatchTest {
 
     @Test
     void new_life_is_written_only_after_the_loss_is_so_that_no_crash_hides_it() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
         Future<Void> heard = watch.hear("node2", null, started.ownText());
         assertThat(saves).isEmpty();
 
@@ -188,7 +188,7 @@ class IncarnationWatchTest {
 
     @Test
     void no_life_is_written_while_the_disk_does_not_take_the_loss() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
         Future<Void> heard = watch.hear("node2", null, started.ownText());
         lossSaves.get(0).fail("disk full");
         assertThat(saves).isEmpty();
@@ -208,14 +208,14 @@ class IncarnationWatchTest {
 
     @Test
     void node_that_stops_before_its_loss_is_on_disk_hears_of_it_again() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
         watch.hear("node2", null, started.ownText());
         lossSaves.get(0).fail("disk full");
         watch.hear("node3", OTHER, null);
         List.copyOf(saves).forEach(Promise::tryComplete);
         behind.clear();
 
-        IncarnationWatch restarted = watch(3, onDisk.startedAgain(entropy), false);
+        IncarnationMonitor restarted = watch(3, onDisk.startedAgain(entropy), false);
         restarted.hear("node2", OTHER, watch.lives().ownText());
 
         assertThat(behind).containsExactly(watch.lives().own());
@@ -223,7 +223,7 @@ class IncarnationWatchTest {
 
     @Test
     void second_loss_is_written_before_the_life_that_follows_from_it() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
         watch.hear("node2", null, started.ownText());
         Lives first = watch.lives();
         watch.hear("node3", null, first.startedAgain(entropy).ownText());
@@ -238,7 +238,7 @@ class IncarnationWatchTest {
 
     @Test
     void node_whose_recovery_left_records_out_is_behind_from_the_start() {
-        IncarnationWatch watch = watch(3, started, true);
+        IncarnationMonitor watch = watch(3, started, true);
 
         assertThat(behind).containsExactly(started.own());
         assertThat(watch.lives().own().generation()).isEqualTo(2);
@@ -246,7 +246,7 @@ class IncarnationWatchTest {
 
     @Test
     void life_of_another_node_is_on_disk_before_its_call_counts() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
 
         Future<Void> first = watch.hear("node2", OTHER, earlier.ownText());
         Future<Void> second = watch.hear("node3", OTHER, earlier.ownText());
@@ -262,7 +262,7 @@ class IncarnationWatchTest {
 
     @Test
     void each_start_of_another_node_is_told_once() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
         Life first = Life.first(entropy);
         Life second = Lives.of(first).startedAgain(entropy).own();
 
@@ -275,7 +275,7 @@ class IncarnationWatchTest {
 
     @Test
     void full_disk_keeps_nobody_waiting() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
 
         Future<Void> heard = watch.hear("node2", OTHER, earlier.ownText());
         saves.get(0).fail("disk full");
@@ -285,7 +285,7 @@ class IncarnationWatchTest {
 
     @Test
     void unreadable_lives_are_as_good_as_none() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
 
         watch.hear("node2", "?", "?");
 
@@ -296,7 +296,7 @@ class IncarnationWatchTest {
 
     @Test
     void members_that_leave_are_waited_for_no_longer() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
         assertThat(answersReads()).isFalse();
 
         watch.changed(members(1), null, null);
@@ -306,7 +306,7 @@ class IncarnationWatchTest {
 
     @Test
     void actor_is_kept_once_every_member_has_told_what_it_knew_and_knows_this_start() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
 
         watch.hear("node2", OTHER, earlier.ownText());
         watch.hear("node2", OTHER, started.ownText());
@@ -322,7 +322,7 @@ class IncarnationWatchTest {
 
     @Test
     void member_that_knows_this_start_and_never_told_what_it_knew_before_keeps_no_actor() {
-        IncarnationWatch watch = watch(2, started, false);
+        IncarnationMonitor watch = watch(2, started, false);
 
         watch.hear("node2", OTHER, started.ownText());
 
@@ -331,7 +331,7 @@ class IncarnationWatchTest {
 
     @Test
     void member_that_tells_what_cannot_be_read_keeps_no_actor() {
-        IncarnationWatch watch = watch(2, started, false);
+        IncarnationMonitor watch = watch(2, started, false);
 
         watch.hear("node2", OTHER, "?");
         watch.hear("node2", OTHER, started.ownText());
@@ -341,7 +341,7 @@ class IncarnationWatchTest {
 
     @Test
     void actor_waits_for_nobody_who_has_left() {
-        IncarnationWatch watch = watch(3, started, false);
+        IncarnationMonitor watch = watch(3, started, false);
         watch.hear("node2", OTHER, earlier.ownText());
         watch.hear("node2", OTHER, started.ownText());
 
@@ -352,8 +352,8 @@ class IncarnationWatchTest {
 
     @Test
     void actor_that_is_kept_or_new_stays_so_when_members_come() {
-        IncarnationWatch alone = watch(1, started, false);
-        IncarnationWatch renewed = watch(3, started, false);
+        IncarnationMonitor alone = watch(1, started, false);
+        IncarnationMonitor renewed = watch(3, started, false);
         assertThat(alone.isActorSettled()).isTrue();
         renewed.actorRenewed();
 
@@ -366,7 +366,7 @@ class IncarnationWatchTest {
 
     @Test
     void node_that_is_behind_has_a_new_actor_already() {
-        IncarnationWatch watch = watch(3, earlier, false);
+        IncarnationMonitor watch = watch(3, earlier, false);
 
         watch.hear("node2", OTHER, started.ownText());
 
@@ -375,7 +375,7 @@ class IncarnationWatchTest {
 
     @Test
     void new_node_is_acquainted_once_it_has_heard_from_anybody() {
-        IncarnationWatch watch = watch(5, earlier, false);
+        IncarnationMonitor watch = watch(5, earlier, false);
         assertThat(watch.isAcquainted()).isFalse();
 
         watch.hear("node2", OTHER, null);

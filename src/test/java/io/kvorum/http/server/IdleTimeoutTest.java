@@ -14,12 +14,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class SilenceWatchTest {
+class IdleTimeoutTest {
     private static final long SILENCE = 800;
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
-    private final SilenceWatch watch = new SilenceWatch(SILENCE, scheduler);
+    private final IdleTimeout watch = new IdleTimeout(SILENCE, scheduler);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     @AfterEach

@@ -8,16 +8,16 @@ import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import org.junit.jupiter.api.Test;
 
-class UploadWatchTest {
+class UploadTimeoutTest {
     private static final long IDLE = 60_000;
     private static final int PATIENCE_SECONDS = 20;
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private boolean stopping;
-    private final UploadWatch watch = new UploadWatch(IDLE, scheduler, () -> stopping);
+    private final UploadTimeout watch = new UploadTimeout(IDLE, scheduler, () -> stopping);
 
-    private static final class Body implements UploadWatch.Upload {
+    private static final class Body implements UploadTimeout.Upload {
         private int length;
         private FailureCode failure;
         private boolean takesLong;

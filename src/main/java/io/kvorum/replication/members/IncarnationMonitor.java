@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * Finds out whether this node's disk was replaced or rolled back, by what the others remember of it, and remembers for them. Used on
  * the coordinator's event loop.
  */
-public final class IncarnationWatch implements TopologyListener {
+public final class IncarnationMonitor implements TopologyListener {
     private final String self;
     private final QuorumSpec configured;
     private final Store store;
@@ -84,7 +84,7 @@ public final class IncarnationWatch implements TopologyListener {
      * @param readGate closed until this node holds what it should, or knows that it does not
      * @param whenBehind data were lost, for others remember this life; renews the actor, and asks for what is missing
      */
-    public IncarnationWatch(
+    public IncarnationMonitor(
             String self,
             Topology topology,
             Lives lives,

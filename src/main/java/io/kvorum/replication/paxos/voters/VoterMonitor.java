@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Makes the voter list follow the member list. Whenever this node has news it tells the others, and takes the step that their answers
  * allow ({@link StatusTally}). A cluster at rest sends nothing.
  */
-public final class VoterWatch {
+public final class VoterMonitor {
     /** For so many beats after news or a refusal, what failed is tried again with each. A change that takes longer is waiting. */
     private static final int EAGER_BEATS = 8;
 
@@ -102,12 +102,12 @@ public final class VoterWatch {
 
         /** Whether it is known if the node holds what it once acknowledged. */
         boolean trusted() {
-            return members.incarnations().isConfirmed();
+            return members.incarnationMonitor().isConfirmed();
         }
     }
 
     /** @param stored as it is on disk; null when there is nothing */
-    public VoterWatch(Host host, VoterState stored, VoterPorts ports) {
+    public VoterMonitor(Host host, VoterState stored, VoterPorts ports) {
         this.host = host;
         this.ports = ports;
         this.file = new VoterFile(host.id(), host.placement(), stored, this::save, host.entropy(), this::advance);

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * by taking the time at each read and listening to the end of each write, which is a fortieth of the time of a GET. Used on
  * the connections' event loop.
  */
-final class SilenceWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(SilenceWatch.class);
+final class IdleTimeout {
+    private static final Logger LOG = LoggerFactory.getLogger(IdleTimeout.class);
 
     /** Looks in a row at which nothing has moved; so a connection may be silent for an eighth longer. */
     private static final int LOOKS = 8;
@@ -31,7 +31,7 @@ final class SilenceWatch {
     private static final int LOOKS_AT_A_PIECE = 2 * LOOKS;
 
     /** Set while a request waits for events. Its connection then counts as silent only if the client does not read. */
-    static final AttributeKey<Boolean> FOLLOWING = AttributeKey.valueOf(SilenceWatch.class, "following");
+    static final AttributeKey<Boolean> FOLLOWING = AttributeKey.valueOf(IdleTimeout.class, "following");
 
     private final long silenceMillis;
     private final Scheduler scheduler;
@@ -39,7 +39,7 @@ final class SilenceWatch {
     private boolean looking;
 
     /** @param silenceMillis for how long a connection may be silent */
-    SilenceWatch(long silenceMillis, Scheduler scheduler) {
+    IdleTimeout(long silenceMillis, Scheduler scheduler) {
         this.silenceMillis = silenceMillis;
         this.scheduler = scheduler;
     }

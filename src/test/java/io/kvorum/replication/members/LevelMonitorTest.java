@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LevelWatchTest implements LevelWatch.Ports {
+class LevelMonitorTest implements LevelMonitor.Ports {
     private static final Topology ALONE = Topology.initial(List.of(new Member("node1", "kv1:1")));
     private static final Topology TWO = ALONE.join(new Member("node2", "kv2:1"));
     private static final String READY = "build=2,speaks=2,requires=1,uses=1";
@@ -62,8 +62,8 @@ class LevelWatchTest implements LevelWatch.Ports {
         done.add("risen to " + level);
     }
 
-    private LevelWatch watch(Topology topology) {
-        return new LevelWatch(topology, told, this);
+    private LevelMonitor watch(Topology topology) {
+        return new LevelMonitor(topology, told, this);
     }
 
     @Test
@@ -79,7 +79,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void what_another_node_told_counts_once_it_is_on_disk() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         watch.hear("node2", READY);
         assertThat(done).containsExactly("uses 1, heard [" + READY + "]");
         watch.hear("node2", REQUIRING);
@@ -92,7 +92,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void a_founder_rises_without_the_members_that_have_never_run() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         watch.foundedAt(2);
         written();
         written();
@@ -102,7 +102,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void a_founder_does_not_use_the_level_when_an_older_member_has_come_meanwhile() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         watch.foundedAt(2);
         watch.hear("node2", null);
         written();
@@ -113,7 +113,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void what_a_disk_did_not_take_is_tried_again() {
-        LevelWatch watch = watch(ALONE);
+        LevelMonitor watch = watch(ALONE);
         watch.advance();
         disk.remove(0).fail("full");
         assertThat(told.own().requires()).isEqualTo(1);
@@ -124,7 +124,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void the_members_rise_when_the_last_one_that_held_them_back_is_let_go() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         watch.hear("node2", null);
         written();
         assertThat(watch.holdingBack()).containsExactly("node2 runs a version that supports only level 1");
@@ -134,7 +134,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void a_request_waits_while_the_level_is_about_to_rise() {
-        LevelWatch watch = watch(ALONE);
+        LevelMonitor watch = watch(ALONE);
         Future<Void> reached = watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
         watch.advance();
         written();
@@ -145,7 +145,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void a_watch_is_refused_for_good_only_when_a_member_holds_the_cluster_back() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         Future<Void> early = watch.reachedOrNotReady(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
         time.advance(500);
         assertThat(((KvorumException) early.cause()).code()).isEqualTo(FailureCode.NOT_READY);
@@ -158,7 +158,7 @@ class LevelWatchTest implements LevelWatch.Ports {
 
     @Test
     void a_request_is_refused_at_once_when_a_member_holds_the_cluster_back_and_else_in_time() {
-        LevelWatch watch = watch(TWO);
+        LevelMonitor watch = watch(TWO);
         Future<Void> late = watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
         assertThat(late.isComplete()).isFalse();
         time.advance(500);

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * Gives up bodies that clients begin and do not go on with, for each keeps memory and a place among the requests under way from
  * others. A slow one that does come may take its time. It looks at all of them now and then. Used on one event loop.
  */
-public final class UploadWatch {
+public final class UploadTimeout {
     /** A phone that changes its cell is silent for some seconds, and so is a line that loses a packet three times. */
     private static final long PATIENCE_MILLIS = 20_000;
     /** A tenth of what a phone has where there is hardly a network; a client that wants to keep its place pays for it. */
@@ -47,7 +47,7 @@ public final class UploadWatch {
      * @param idleMillis when a silent connection is closed: the client is to hear the reason before
      * @param stopping whether the node waits for its requests to end
      */
-    public UploadWatch(long idleMillis, Scheduler scheduler, BooleanSupplier stopping) {
+    public UploadTimeout(long idleMillis, Scheduler scheduler, BooleanSupplier stopping) {
         this.patienceMillis = Math.min(PATIENCE_MILLIS, idleMillis / 2);
         this.leastBytes = Math.max(1, LEAST_BYTES_A_SECOND * patienceMillis / 1_000);
         this.scheduler = scheduler;

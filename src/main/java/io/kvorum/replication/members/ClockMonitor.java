@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Feeds the {@link ClusterClock} with the answers to pings, holds requests back until the clocks are compared, and refuses those that need
  * a time which the node does not have. Used on the coordinator's loop.
  */
-public final class ClockWatch implements TopologyListener {
+public final class ClockMonitor implements TopologyListener {
     private final String self;
     private final ClusterClock clock;
     private final Ports ports;
@@ -29,7 +29,7 @@ public final class ClockWatch implements TopologyListener {
 
     /** Leads to the other members, and to the log. */
     public interface Ports {
-        /** Pings every member, and passes the answers to {@link ClockWatch#hear}; never fails. */
+        /** Pings every member, and passes the answers to {@link ClockMonitor#hear}; never fails. */
         Future<Void> pingAll();
 
         /** Whether the last call to the member succeeded. */
@@ -39,7 +39,7 @@ public final class ClockWatch implements TopologyListener {
         void clockChanged(ClockState state);
     }
 
-    ClockWatch(String self, ClusterClock clock, Topology topology, Ports ports) {
+    ClockMonitor(String self, ClusterClock clock, Topology topology, Ports ports) {
         this.self = self;
         this.clock = clock;
         this.ports = ports;
