@@ -210,10 +210,10 @@ public final class CoordinatorMessages {
     /**
      * What an internal request told of lives; answered when what is new is on disk.
      *
-     * @param life of the sender's data
+     * @param incarnation of the sender's data
      * @param knows what the sender knows of this node's, null when nothing
      */
-    public record Hear(String node, String life, String knows) implements AboutNode<Void> {}
+    public record Hear(String node, String incarnation, String knows) implements AboutNode<Void> {}
 
     /**
      * What another node said of levels; answered at once, for it changes no answer.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * finds a member list receives its keys first, whether the list names it or it has to ask.
  *
  * @param self this node at its advertised address
- * @param life of its data, as it tells itself from another node of its id
+ * @param incarnation of its data, as it tells itself from another node of its id
  * @param speaks the highest level that this node is ready for
  * @param stored the member list on disk, null when there is none
  * @param peers as configured
@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  */
 public record Arrival(
         Member self,
-        String life,
+        String incarnation,
         int speaks,
         Topology stored,
         List<Member> peers,
         String join,
         boolean needsAllFounders) {
     /** Of a node that founds a cluster with more than half of the configured nodes. */
-    public Arrival(Member self, String life, int speaks, Topology stored, List<Member> peers, String join) {
-        this(self, life, speaks, stored, peers, join, false);
+    public Arrival(Member self, String incarnation, int speaks, Topology stored, List<Member> peers, String join) {
+        this(self, incarnation, speaks, stored, peers, join, false);
     }
 
     /** What to do. */
@@ -152,11 +152,11 @@ public record Arrival(
 
     /** Of two that start at the same moment one may go on. */
     private boolean isTwin(Sighting namesake) {
-        if (life.equals(namesake.life())) {
+        if (incarnation.equals(namesake.incarnation())) {
             return false;
         }
-        boolean both = namesake.state() != State.MEMBER && namesake.life() != null;
-        return !both || life.compareTo(namesake.life()) > 0;
+        boolean both = namesake.state() != State.MEMBER && namesake.incarnation() != null;
+        return !both || incarnation.compareTo(namesake.incarnation()) > 0;
     }
 
     private static Stream<Topology> lists(Collection<Sighting> seen) {

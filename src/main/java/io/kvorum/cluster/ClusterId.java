@@ -27,7 +27,7 @@ public final class ClusterId {
     }
 
     /** A new id, made unique by the random part of the node's incarnation. */
-    public static String propose(long wallMillis, Life incarnation) {
+    public static String propose(long wallMillis, Incarnation incarnation) {
         return String.format(Locale.ROOT, "%012x%s", wallMillis, incarnation.mark());
     }
 }

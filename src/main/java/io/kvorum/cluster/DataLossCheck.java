@@ -7,11 +7,12 @@ import java.util.stream.Stream;
  *
  * @param self the node's id
  * @param start what the node starts with
- * @param lives this start included
+ * @param incarnations this start included
  * @param isEmpty whether the node holds no records
  * @param hasMemberList whether a sound member list is on disk
  */
-public record DataLossCheck(String self, Arrival.Start start, Lives lives, boolean isEmpty, boolean hasMemberList) {
+public record DataLossCheck(
+        String self, Arrival.Start start, Incarnations incarnations, boolean isEmpty, boolean hasMemberList) {
     /**
      * The list by which a node holds all its key ranges when its disk names none. At the first start a founder holds all that the first
      * topology gives it, and whoever comes to a cluster only what it would hold alone. A list that was there once and is not any more
@@ -33,13 +34,13 @@ public record DataLossCheck(String self, Arrival.Start start, Lives lives, boole
         // An empty node may be one that was mistaken when it started for the first time.
         boolean isAlone = settled.nodeIds().stream().allMatch(self::equals)
                 && !settled.layout().isMoving();
-        return isAlone || (isEmpty && !lives.knowAnybody());
+        return isAlone || (isEmpty && !incarnations.knowAnybody());
     }
 
     /** Whether these data never heard of another node. A member list that was damaged, or is gone, may have named one. */
     public boolean wasAlwaysAlone(Topology settled) {
         return hasMemberList
-                && !lives.knowAnybody()
+                && !incarnations.knowAnybody()
                 && Stream.of(start.topology(), settled)
                         .flatMap(list -> list.entries().stream())
                         .allMatch(entry -> entry.id().equals(self));
@@ -47,6 +48,6 @@ public record DataLossCheck(String self, Arrival.Start start, Lives lives, boole
 
     /** Whether there are records, but no memory of the starts that wrote them, as in a restored backup. */
     public boolean forgotStarts() {
-        return lives.own().starts() == 1 && !isEmpty;
+        return incarnations.own().starts() == 1 && !isEmpty;
     }
 }

@@ -6,23 +6,36 @@ import io.kvorum.version.Level;
  * What a node that starts found at an address where it looked for others.
  *
  * @param node id of the node that answered, null when none did
- * @param life of that node's data, null when it did not tell
+ * @param incarnation of that node's data, null when it did not tell
  * @param topology the one in force there, null but for {@link State#MEMBER}
  * @param speaks the highest level that a {@link State#NEW} node says it speaks; else the first level
  * @param n replicas of a key, where a {@link State#MEMBER} lets newcomers take its value; else 0
  * @param detail in words, for whoever wonders what this node waits for
  */
 public record Sighting(
-        String address, State state, String node, String life, Topology topology, int speaks, int n, String detail) {
+        String address,
+        State state,
+        String node,
+        String incarnation,
+        Topology topology,
+        int speaks,
+        int n,
+        String detail) {
     /** Of a node that tells no N. */
     public Sighting(
-            String address, State state, String node, String life, Topology topology, int speaks, String detail) {
-        this(address, state, node, life, topology, speaks, 0, detail);
+            String address,
+            State state,
+            String node,
+            String incarnation,
+            Topology topology,
+            int speaks,
+            String detail) {
+        this(address, state, node, incarnation, topology, speaks, 0, detail);
     }
 
     /** Of a node whose level does not matter. */
-    public Sighting(String address, State state, String node, String life, Topology topology, String detail) {
-        this(address, state, node, life, topology, Level.RELEASED.number(), detail);
+    public Sighting(String address, State state, String node, String incarnation, Topology topology, String detail) {
+        this(address, state, node, incarnation, topology, Level.RELEASED.number(), detail);
     }
 
     /** Who is there. */

@@ -9,7 +9,7 @@ import java.util.List;
  * @param topology the member list to start with
  * @param settled the last one for which this node held all its key ranges
  * @param quorum N, W and R until a move changes them: those of the configuration, or fitted to the N of the cluster
- * @param lives the life of its data, this start included, and what it knows of the others'
+ * @param incarnations the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that it speaks and uses, and what it heard of the others'
  * @param foundingLevel see {@link Arrival.Start}
  * @param voter what it is as a voter; null when it is a new one
@@ -22,7 +22,7 @@ public record StartingState(
         Topology topology,
         Topology settled,
         QuorumSpec quorum,
-        Lives lives,
+        Incarnations incarnations,
         Levels levels,
         int foundingLevel,
         VoterState voter,

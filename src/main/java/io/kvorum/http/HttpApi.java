@@ -2,8 +2,8 @@ package io.kvorum.http;
 
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
@@ -74,7 +74,7 @@ public final class HttpApi {
      * @param serving the same for all servers of the node
      * @param topology the topology in force, null before the node knows it; asked with every internal call
      * @param layout the one in force, null before the node knows it
-     * @param lives this node's life and those it knows, null before it knows them
+     * @param incarnations this node's life and those it knows, null before it knows them
      * @param levels the levels that this node speaks and uses, null before it knows them
      * @param taken calls that the node has taken; the same for all of its servers
      * @param load what all servers of the node have under way together
@@ -92,7 +92,7 @@ public final class HttpApi {
             ServingCheck serving,
             Supplier<Topology> topology,
             Supplier<Layout> layout,
-            Supplier<Lives> lives,
+            Supplier<Incarnations> incarnations,
             Supplier<Levels> levels,
             TakenCalls taken,
             ServerLoad load,
@@ -112,7 +112,7 @@ public final class HttpApi {
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, load.connectedFollowers());
         // An unsent event is in memory twice: as an object, and encoded.
         UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2 / load.servers(), clock);
-        PeerGate gate = new PeerGate(bus, config, topology, layout, lives, levels);
+        PeerGate gate = new PeerGate(bus, config, topology, layout, incarnations, levels);
         Consumer<String> pinged = caller -> serving.pinged(caller, health.status());
         this.router = new ApiRouter(
                 vertx,

@@ -100,7 +100,7 @@ final class HttpVerticle extends VerticleBase {
                 view.serving(),
                 view::topology,
                 view::layout,
-                view::lives,
+                view::incarnations,
                 view::levels,
                 taken,
                 load,

@@ -1,7 +1,7 @@
 package io.kvorum.peer;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
@@ -36,7 +36,7 @@ public final class FrontLinks {
     }
 
     /** What the home loop has published. Each may be asked from any thread. */
-    public record Known(Supplier<Topology> topology, Supplier<Lives> lives, Supplier<Levels> levels) {}
+    public record Known(Supplier<Topology> topology, Supplier<Incarnations> incarnations, Supplier<Levels> levels) {}
 
     /**
      * Wires a front loop.
@@ -52,7 +52,7 @@ public final class FrontLinks {
         this.clock = clock;
         this.soon = soon;
         this.http = new PeerHttp(
-                wire, peers.settings(), known.topology(), known.lives(), known.levels(), entropy, this::observe);
+                wire, peers.settings(), known.topology(), known.incarnations(), known.levels(), entropy, this::observe);
     }
 
     /** Empty when the node is no member any more. */
@@ -88,11 +88,11 @@ public final class FrontLinks {
 
     private boolean isNews(Wire.Reply reply) {
         String node = reply.header(InternalHeaders.NODE);
-        String life = reply.header(InternalHeaders.LIFE);
+        String incarnation = reply.header(InternalHeaders.INCARNATION);
         return node == null
-                || life == null
+                || incarnation == null
                 || !Peers.tellsOf(known.topology().get(), reply)
-                || !known.lives().get().agree(node, life, reply.header(InternalHeaders.KNOWS))
+                || !known.incarnations().get().agree(node, incarnation, reply.header(InternalHeaders.KNOWS))
                 || !known.levels().get().agree(node, reply.header(InternalHeaders.LEVEL));
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.peer;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
@@ -42,7 +42,7 @@ final class PeerHttp {
     private final Wire wire;
     private final PeerSettings settings;
     private final Supplier<Topology> topology;
-    private final Supplier<Lives> lives;
+    private final Supplier<Incarnations> incarnations;
     private final Supplier<Levels> levels;
     private final BiConsumer<String, Wire.Reply> observer;
     /** Differs from that of every other process. */
@@ -61,14 +61,14 @@ final class PeerHttp {
             Wire wire,
             PeerSettings settings,
             Supplier<Topology> topology,
-            Supplier<Lives> lives,
+            Supplier<Incarnations> incarnations,
             Supplier<Levels> levels,
             Entropy entropy,
             BiConsumer<String, Wire.Reply> observer) {
         this.wire = wire;
         this.settings = settings;
         this.topology = topology;
-        this.lives = lives;
+        this.incarnations = incarnations;
         this.levels = levels;
         this.observer = observer;
         this.placement = settings.placement().toString();
@@ -131,7 +131,7 @@ final class PeerHttp {
         String node = reply.header(InternalHeaders.NODE);
         String told = reply.header(InternalHeaders.LEVEL);
         Levels own = levels.get();
-        boolean toldOfItself = node != null && reply.header(InternalHeaders.LIFE) != null;
+        boolean toldOfItself = node != null && reply.header(InternalHeaders.INCARNATION) != null;
         if (!toldOfItself || !own.isTooLittle(told) || !topology.get().isMember(node)) {
             return Future.succeededFuture(reply);
         }
@@ -141,7 +141,7 @@ final class PeerHttp {
 
     private Map<String, String> headers(String node, long timeoutMillis) {
         Topology current = topology.get();
-        Lives told = lives.get();
+        Incarnations told = incarnations.get();
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(InternalHeaders.CLUSTER, settings.cluster());
         headers.put(
@@ -153,7 +153,7 @@ final class PeerHttp {
         headers.put(InternalHeaders.ADDRESS, settings.address());
         headers.put(InternalHeaders.EPOCH, Long.toString(current.epoch()));
         headers.put(InternalHeaders.TOPOLOGY, current.digest());
-        headers.put(InternalHeaders.LIFE, told.ownText());
+        headers.put(InternalHeaders.INCARNATION, told.ownText());
         headers.put(InternalHeaders.LEVEL, levels.get().ownText());
         if (node != null) {
             headers.put(InternalHeaders.RECEIVER, node);

@@ -109,7 +109,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
                 wire,
                 settings,
                 membership::topology,
-                incarnationMonitor::lives,
+                incarnationMonitor::incarnations,
                 levelMonitor::levels,
                 entropy,
                 this::observe);
@@ -433,16 +433,16 @@ public final class Peers implements TopologyListener, Repair.Nodes {
 
     private void hearNode(Wire.Reply response) {
         String node = response.header(InternalHeaders.NODE);
-        String life = response.header(InternalHeaders.LIFE);
+        String incarnation = response.header(InternalHeaders.INCARNATION);
         String knows = response.header(InternalHeaders.KNOWS);
-        if (node == null || life == null) {
+        if (node == null || incarnation == null) {
             return;
         }
-        if (incarnationMonitor.isNews(node, life, knows)) {
+        if (incarnationMonitor.isNews(node, incarnation, knows)) {
             // Set first: a front loop that sees the new lives must see that they are not on disk yet.
             Promise<Void> heard = Promise.promise();
             hearing = heard.future();
-            Coordinator.guarded(() -> incarnationMonitor.hear(node, life, knows))
+            Coordinator.guarded(() -> incarnationMonitor.hear(node, incarnation, knows))
                     .onComplete(heard);
         }
         String levels = response.header(InternalHeaders.LEVEL);

@@ -93,7 +93,7 @@ public final class Scout {
         if (node == null || !PeerHttp.isFromNode(reply)) {
             return Sighting.nobody(address, "The server at " + address + " is not a Kvorum node");
         }
-        String life = reply.header(InternalHeaders.LIFE);
+        String incarnation = reply.header(InternalHeaders.INCARNATION);
         if (reply.status() == OK) {
             try {
                 Topology topology = Topology.fromJson(reply.body().getBytes());
@@ -102,7 +102,7 @@ public final class Scout {
                         address,
                         State.MEMBER,
                         node,
-                        life,
+                        incarnation,
                         topology,
                         Level.RELEASED.number(),
                         placement == null ? 0 : placement.n(),
@@ -119,20 +119,20 @@ public final class Scout {
                     address,
                     State.FOREIGN,
                     node,
-                    life,
+                    incarnation,
                     null,
                     PeerHttp.problem(reply).getMessage());
         }
-        return withoutCluster(address, node, life, reply);
+        return withoutCluster(address, node, incarnation, reply);
     }
 
-    private Sighting withoutCluster(String address, String node, String life, Wire.Reply reply) {
+    private Sighting withoutCluster(String address, String node, String incarnation, Wire.Reply reply) {
         if (foundsSmallerCluster(reply)) {
             return new Sighting(
                     address,
                     State.STARTING,
                     node,
-                    life,
+                    incarnation,
                     null,
                     "Node " + node + " at " + address
                             + " is not in a cluster and does not list this node in its cluster.peers");
@@ -143,12 +143,17 @@ public final class Scout {
                         address,
                         State.NEW,
                         node,
-                        life,
+                        incarnation,
                         null,
                         speaks,
                         "Node " + node + " at " + address + " is reachable but not yet in a cluster")
                 : new Sighting(
-                        address, State.STARTING, node, life, null, "Node " + node + " at " + address + " is starting");
+                        address,
+                        State.STARTING,
+                        node,
+                        incarnation,
+                        null,
+                        "Node " + node + " at " + address + " is starting");
     }
 
     /**

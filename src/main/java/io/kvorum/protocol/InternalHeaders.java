@@ -22,7 +22,7 @@ public final class InternalHeaders {
     public static final String DEADLINE = "X-Kvorum-Deadline-Ms";
 
     /** The life of the sender's data. */
-    public static final String LIFE = "X-Kvorum-Life";
+    public static final String INCARNATION = "X-Kvorum-Life";
     /** The latest life that the sender knows of the node it speaks to. */
     public static final String KNOWS = "X-Kvorum-Knows";
     /** What the sender says of levels, see {@link io.kvorum.cluster.SpokenLevels}; a build that knows none says nothing. */
@@ -39,8 +39,8 @@ public final class InternalHeaders {
     public static final String SIGNATURE = "X-Kvorum-Signature";
 
     /** What a signature covers. A header that is added here makes it one that earlier builds refuse. */
-    static final List<String> SIGNED =
-            List.of(CLUSTER, PLACEMENT, EPOCH, TOPOLOGY, NODE, RECEIVER, ADDRESS, DEADLINE, LIFE, KNOWS, LEVEL, CALL);
+    static final List<String> SIGNED = List.of(
+            CLUSTER, PLACEMENT, EPOCH, TOPOLOGY, NODE, RECEIVER, ADDRESS, DEADLINE, INCARNATION, KNOWS, LEVEL, CALL);
 
     private InternalHeaders() {}
 }

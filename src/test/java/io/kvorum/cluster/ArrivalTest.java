@@ -20,14 +20,14 @@ class ArrivalTest {
     private static final Topology OTHERS = Topology.initial(List.of(NODE1, NODE2, NODE3));
     private static final Topology ALL = Topology.initial(List.of(NODE1, NODE2, NODE3, SELF));
     private static final Topology ALONE = Topology.initial(List.of(SELF));
-    private static final String LIFE = "1-1-00000000000000bb";
+    private static final String INCARNATION = "1-1-00000000000000bb";
 
     private static Arrival named(Topology stored, Member... peers) {
-        return new Arrival(SELF, LIFE, 1, stored, List.of(peers), null);
+        return new Arrival(SELF, INCARNATION, 1, stored, List.of(peers), null);
     }
 
     private static Arrival joining(Topology stored) {
-        return new Arrival(SELF, LIFE, 1, stored, List.of(), NODE1.address());
+        return new Arrival(SELF, INCARNATION, 1, stored, List.of(), NODE1.address());
     }
 
     private static Sighting member(Member node, Topology topology) {
@@ -46,8 +46,8 @@ class ArrivalTest {
         return Sighting.nobody(node.address(), node.id() + " is away");
     }
 
-    private static Sighting namesake(State state, String life) {
-        return new Sighting("x:1", state, SELF.id(), life, ALL.move(new Member(SELF.id(), "x:1")), "");
+    private static Sighting namesake(State state, String incarnation) {
+        return new Sighting("x:1", state, SELF.id(), incarnation, ALL.move(new Member(SELF.id(), "x:1")), "");
     }
 
     private static boolean mayTakeLong(Arrival.Step step) {
@@ -97,7 +97,7 @@ class ArrivalTest {
 
     @Test
     void where_all_founders_are_needed_new_nodes_wait_for_the_one_that_may_hold_the_data() {
-        Arrival arrival = new Arrival(SELF, LIFE, 1, null, List.of(NODE1, NODE2, NODE3), null, true);
+        Arrival arrival = new Arrival(SELF, INCARNATION, 1, null, List.of(NODE1, NODE2, NODE3), null, true);
         List<Sighting> three = List.of(nobody(NODE1), one(NODE2, State.NEW), one(NODE3, State.NEW));
         assertThat(mayTakeLong(arrival.next(three, false))).isTrue();
 
@@ -110,7 +110,7 @@ class ArrivalTest {
 
     @Test
     void a_cluster_starts_at_the_highest_level_that_the_founders_speak_which_are_there() {
-        Arrival arrival = new Arrival(SELF, LIFE, 5, null, List.of(NODE1, NODE2, NODE3), null);
+        Arrival arrival = new Arrival(SELF, INCARNATION, 5, null, List.of(NODE1, NODE2, NODE3), null);
         assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 6), nobody(NODE3)), false))
                 .isEqualTo(new Start(ALL, ALL, 5));
         assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 3), nobody(NODE3)), false))
@@ -121,9 +121,9 @@ class ArrivalTest {
     void a_node_that_has_or_finds_a_member_list_founds_nothing() {
         List<Member> peers = List.of(NODE1, NODE2, NODE3);
         List<Sighting> allNew = List.of(speaking(NODE1, 5), speaking(NODE2, 5), nobody(NODE3));
-        assertThat(new Arrival(SELF, LIFE, 5, ALL, peers, null).next(allNew, false))
+        assertThat(new Arrival(SELF, INCARNATION, 5, ALL, peers, null).next(allNew, false))
                 .isEqualTo(new Start(ALL, ALL, 1));
-        assertThat(new Arrival(SELF, LIFE, 5, null, peers, null).next(List.of(member(NODE1, ALL)), false))
+        assertThat(new Arrival(SELF, INCARNATION, 5, null, peers, null).next(List.of(member(NODE1, ALL)), false))
                 .isEqualTo(new Start(ALL, ALONE, 1));
     }
 
@@ -213,7 +213,7 @@ class ArrivalTest {
                     .isEqualTo(new Twin("x:1"));
             assertThat(arrival.next(List.of(namesake(State.STARTING, null)), true))
                     .isEqualTo(new Twin("x:1"));
-            assertThat(arrival.next(List.of(namesake(State.MEMBER, LIFE), nobody(NODE1)), true))
+            assertThat(arrival.next(List.of(namesake(State.MEMBER, INCARNATION), nobody(NODE1)), true))
                     .isNotInstanceOf(Twin.class);
         }
     }

@@ -9,15 +9,15 @@ class DataLossCheckTest {
     private static final Topology ALONE = Topology.initial(List.of(new Member("node1", "a:1")));
     private static final Topology TWO = ALONE.join(new Member("node2", "b:1"));
     private static final Topology SHRUNK = TWO.leave("node2");
-    private static final Lives NEW = Lives.of(Life.parse("1-1-00000000000000aa"));
-    private static final Lives ACQUAINTED = NEW.heard("node2", Life.parse("1-1-00000000000000bb"));
+    private static final Incarnations NEW = Incarnations.of(Incarnation.parse("1-1-00000000000000aa"));
+    private static final Incarnations ACQUAINTED = NEW.heard("node2", Incarnation.parse("1-1-00000000000000bb"));
 
-    private static DataLossCheck withRecords(Topology topology, Lives lives) {
-        return new DataLossCheck("node1", new Arrival.Start(topology, topology), lives, false, true);
+    private static DataLossCheck withRecords(Topology topology, Incarnations incarnations) {
+        return new DataLossCheck("node1", new Arrival.Start(topology, topology), incarnations, false, true);
     }
 
-    private static DataLossCheck onEmptyDisk(Topology topology, Topology held, Lives lives) {
-        return new DataLossCheck("node1", new Arrival.Start(topology, held), lives, true, false);
+    private static DataLossCheck onEmptyDisk(Topology topology, Topology held, Incarnations incarnations) {
+        return new DataLossCheck("node1", new Arrival.Start(topology, held), incarnations, true, false);
     }
 
     @Test

@@ -12,8 +12,8 @@ import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.VertxBus;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry.Status;
 import io.kvorum.cluster.NodeHealth;
@@ -71,7 +71,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
             message -> Future.failedFuture(new IllegalStateException("The test gave the storage no answer"));
     public volatile HealthSource.Status status = HealthSource.Status.UP;
     /** Null as of a node that does not know them yet. */
-    public volatile Lives lives;
+    public volatile Incarnations incarnations;
 
     public volatile Topology topology =
             Topology.initial(List.of(new Member(NODE, "localhost:8080"), new Member("node2", "localhost:8081")));
@@ -166,7 +166,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 serving,
                 () -> topology,
                 () -> null,
-                () -> lives,
+                () -> incarnations,
                 () -> levels,
                 taken,
                 load,

@@ -3,8 +3,8 @@ package io.kvorum.http;
 import io.kvorum.access.Caller;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
@@ -52,13 +52,13 @@ public final class InternalCalls {
             ReadGate readGate,
             Supplier<Topology> topology,
             Supplier<Layout> layout,
-            Supplier<Lives> lives,
+            Supplier<Incarnations> incarnations,
             Supplier<Levels> levels,
             Supplier<HealthSource.Status> status) {
         this.clock = clock;
         this.status = status;
         RequestRules rules = ConfiguredRules.of(config);
-        PeerGate gate = new PeerGate(bus, config, topology, layout, lives, levels);
+        PeerGate gate = new PeerGate(bus, config, topology, layout, incarnations, levels);
         InternalRoutes internal =
                 new InternalRoutes(bus, rules, config, gate, readGate, new TakenCalls(), topology, clock, caller -> {});
         ClusterRoutes cluster =

@@ -114,7 +114,7 @@ final class RoomMutants {
                             ROLLBACK + "purged_value_is_set_aside_although_the_others_have_restarted",
                             "no client reads that file"),
             Mutant.of("quarantine-forgotten-at-start", "A restart ends the check of old files.")
-                    .in("cluster/Lives.java", "before, known, quarantined", "before, known, false")
+                    .in("cluster/Incarnations.java", "before, known, quarantined", "before, known, false")
                     .caughtByTest(
                             ROLLBACK + "check_waits_for_a_silent_replica_and_outlasts_a_crash",
                             "the node must crash during the check"),

@@ -22,25 +22,25 @@ class DiskNodeTest {
     void a_node_keeps_its_keys_over_restarts_with_either_engine() {
         List<String> engines = List.of("memory", "disk", "disk", "memory");
         try (TestNodes nodes = new TestNodes(directory).withOwn(id -> List.of("storage.engine=" + engine))) {
-            for (int life = 0; life < engines.size(); life++) {
-                engine = engines.get(life);
-                if (life == 0) {
+            for (int incarnation = 0; incarnation < engines.size(); incarnation++) {
+                engine = engines.get(incarnation);
+                if (incarnation == 0) {
                     nodes.start(1);
                 } else {
                     nodes.stop("node1");
                     nodes.start("node1");
                 }
                 NodeApi api = NodeApi.onLoopback(nodes.node("node1").port());
-                api.put("kept" + life, "v" + life);
-                api.put("deleted" + life, "v");
-                api.delete("deleted" + life);
+                api.put("kept" + incarnation, "v" + incarnation);
+                api.put("deleted" + incarnation, "v");
+                api.delete("deleted" + incarnation);
 
-                for (int i = 0; i <= life; i++) {
+                for (int i = 0; i <= incarnation; i++) {
                     assertThat(api.get("kept" + i).value()).isEqualTo("v" + i);
                     assertThat(api.get("deleted" + i).status()).isEqualTo(404);
                 }
                 assertThat(api.ask("/kv").text())
-                        .contains("kept0", "kept" + life)
+                        .contains("kept0", "kept" + incarnation)
                         .doesNotContain("deleted");
                 JsonNode storage = api.ask("/cluster/status").body().at("/nodes/0/storage");
                 assertThat(storage.path("engine").asText()).isEqualTo(engine);

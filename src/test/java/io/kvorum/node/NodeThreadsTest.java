@@ -4,8 +4,8 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.node.meters.ClusterMeters;
@@ -109,12 +109,12 @@ class NodeThreadsTest {
             IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
                     "node0",
                     initial,
-                    Lives.of(Life.first(entropy)),
+                    Incarnations.of(Incarnation.first(entropy)),
                     QuorumSpec.majoritiesOf(1),
                     new NoStore(),
                     entropy,
                     readGate,
-                    life -> {});
+                    incarnation -> {});
             peers = new Peers(
                     call -> Promise.<Wire.Reply>promise().future(),
                     new PeerSettings("node0", "127.0.0.1:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000),
@@ -180,7 +180,7 @@ class NodeThreadsTest {
     /** Keeps no lives. */
     private static final class NoStore implements IncarnationMonitor.Store {
         @Override
-        public Future<Void> save(Lives changed) {
+        public Future<Void> save(Incarnations changed) {
             return Future.succeededFuture();
         }
 
@@ -190,7 +190,7 @@ class NodeThreadsTest {
         }
 
         @Override
-        public void publish(Lives inForce) {
+        public void publish(Incarnations inForce) {
             // Nobody asks for them.
         }
 

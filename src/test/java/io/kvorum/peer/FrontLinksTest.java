@@ -2,8 +2,8 @@ package io.kvorum.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
@@ -12,8 +12,8 @@ import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Placement;
+import io.kvorum.testing.ForgottenIncarnations;
 import io.kvorum.testing.ForgottenLevels;
-import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
@@ -42,9 +42,9 @@ class FrontLinksTest {
     private final IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
             SELF.id(),
             own,
-            Lives.of(Life.first(entropy)),
+            Incarnations.of(Incarnation.first(entropy)),
             Rings.USUAL,
-            new ForgottenLives(),
+            new ForgottenIncarnations(),
             entropy,
             new ReadGate(SELF.id()),
             known -> {});
@@ -63,7 +63,7 @@ class FrontLinksTest {
             new FrontLinks(
                     peers,
                     new QueuedHome(),
-                    new FrontLinks.Known(membership::topology, incarnationMonitor::lives, levels::levels),
+                    new FrontLinks.Known(membership::topology, incarnationMonitor::incarnations, levels::levels),
                     this::answered,
                     home.clock(),
                     Runnable::run,
@@ -71,7 +71,7 @@ class FrontLinksTest {
             home.clock());
 
     private Topology theirs = own;
-    private Lives theirLives = Lives.of(Life.first(entropy));
+    private Incarnations theirIncarnations = Incarnations.of(Incarnation.first(entropy));
     private boolean isUp = true;
 
     private final class QueuedHome implements FrontLinks.Home {
@@ -104,8 +104,8 @@ class FrontLinksTest {
         headers.put(InternalHeaders.NODE, OTHER.id());
         headers.put(InternalHeaders.EPOCH, Long.toString(theirs.epoch()));
         headers.put(InternalHeaders.TOPOLOGY, theirs.digest());
-        headers.put(InternalHeaders.LIFE, theirLives.ownText());
-        headers.put(InternalHeaders.KNOWS, incarnationMonitor.lives().ownText());
+        headers.put(InternalHeaders.INCARNATION, theirIncarnations.ownText());
+        headers.put(InternalHeaders.KNOWS, incarnationMonitor.incarnations().ownText());
         headers.put(InternalHeaders.LEVEL, levels.levels().ownText());
         Buffer body = call.path().equals("/internal/replicate")
                 ? Buffer.buffer("{\"ok\":true}\n")
@@ -154,14 +154,14 @@ class FrontLinksTest {
 
     @Test
     void an_ack_of_a_node_that_has_started_again_counts_only_when_the_home_loop_knows_that() {
-        theirLives = theirLives.startedAgain(entropy);
+        theirIncarnations = theirIncarnations.startedAgain(entropy);
 
         Future<Void> stored = store();
         assertThat(stored.isComplete()).isFalse();
         runBothLoops();
 
         assertThat(stored.succeeded()).isTrue();
-        assertThat(incarnationMonitor.lives().knownText(OTHER.id())).isEqualTo(theirLives.ownText());
+        assertThat(incarnationMonitor.incarnations().knownText(OTHER.id())).isEqualTo(theirIncarnations.ownText());
     }
 
     @Test

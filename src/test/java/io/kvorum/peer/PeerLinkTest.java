@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages.Found;
 import io.kvorum.cluster.Backoff;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerHealth;
 import io.kvorum.cluster.Sickness;
@@ -61,7 +61,7 @@ class PeerLinkTest {
         PeerSettings settings =
                 new PeerSettings("node1", "localhost:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000);
         Topology topology = Topology.initial(List.of(new Member("node1", "localhost:1")));
-        Lives lives = Lives.of(Life.first(entropy));
+        Incarnations incarnations = Incarnations.of(Incarnation.first(entropy));
         Wire wire = call -> {
             calls.add(call);
             Promise<Wire.Reply> reply = Promise.promise();
@@ -72,7 +72,7 @@ class PeerLinkTest {
                 wire,
                 settings,
                 () -> topology,
-                () -> lives,
+                () -> incarnations,
                 () -> ForgottenLevels.first("node1"),
                 entropy,
                 (address, seen) -> observed.add(seen));

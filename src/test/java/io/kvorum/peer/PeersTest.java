@@ -3,9 +3,9 @@ package io.kvorum.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.LayoutChange;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
@@ -17,8 +17,8 @@ import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Placement;
+import io.kvorum.testing.ForgottenIncarnations;
 import io.kvorum.testing.ForgottenLevels;
-import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
@@ -93,13 +93,13 @@ class PeersTest {
     }
 
     private Peers peers() {
-        Lives lives = Lives.of(Life.first(entropy));
+        Incarnations incarnations = Incarnations.of(Incarnation.first(entropy));
         IncarnationMonitor watch = new IncarnationMonitor(
                 SELF.id(),
                 own,
-                lives,
+                incarnations,
                 Rings.USUAL,
-                new ForgottenLives(),
+                new ForgottenIncarnations(),
                 entropy,
                 new ReadGate(SELF.id()),
                 known -> {});

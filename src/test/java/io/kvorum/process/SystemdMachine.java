@@ -2,8 +2,8 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.testing.Directories;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
@@ -97,14 +97,14 @@ final class SystemdMachine implements AutoCloseable {
 
     /** Whether the other machine's volume says that this node has written more than its snapshot holds. */
     boolean isSnapshotOutdatedFor(SystemdMachine other) throws IOException, MalformedRecordException {
-        return Life.parse(other.lives("var").knownText(id))
-                .follows(lives("snapshot").own());
+        return Incarnation.parse(other.incarnations("var").knownText(id))
+                .follows(incarnations("snapshot").own());
     }
 
-    private Lives lives(String volume) throws IOException, MalformedRecordException {
+    private Incarnations incarnations(String volume) throws IOException, MalformedRecordException {
         Path file =
                 root.resolve(volume).resolve("lib/kvorum/kv-data").resolve(id).resolve("lives.json");
-        return Lives.fromJson(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8));
+        return Incarnations.fromJson(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8));
     }
 
     private void copy(String from, String to) throws IOException, InterruptedException {

@@ -7,8 +7,8 @@ import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.StorageMessages.Found;
 import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.bus.StorageMessages.Wanted;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -38,8 +38,8 @@ import io.kvorum.request.Evidence;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Placement;
+import io.kvorum.testing.ForgottenIncarnations;
 import io.kvorum.testing.ForgottenLevels;
-import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.Rings;
@@ -85,14 +85,15 @@ class CallFormsTest {
     void every_call_tells_who_speaks_and_what_it_knows() {
         List<Wire.Call> calls = new ArrayList<>();
         Topology members = Topology.initial(List.of(new Member("node1", "kv1:1"), new Member("node2", "kv2:2")));
-        Lives lives = Lives.of(new Life(1, 1, "77aa02c1b3d4e5f6")).heard("node2", new Life(2, 9, "a6b1c2d3e4f50617"));
+        Incarnations incarnations = Incarnations.of(new Incarnation(1, 1, "77aa02c1b3d4e5f6"))
+                .heard("node2", new Incarnation(2, 9, "a6b1c2d3e4f50617"));
         Entropy entropy = () -> 0x5f0c2a9be1d34c77L;
         IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 members,
-                lives,
+                incarnations,
                 Rings.USUAL,
-                new ForgottenLives(),
+                new ForgottenIncarnations(),
                 entropy,
                 new ReadGate("node1"),
                 known -> {});

@@ -3,8 +3,8 @@ package io.kvorum.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.MalformedRecordException;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a data directory. */
 class FileFormsTest {
-    private static final Lives LIVES = Lives.of(new Life(1, 2, "77aa02c1b3d4e5f6"))
+    private static final Incarnations INCARNATIONS = Incarnations.of(new Incarnation(1, 2, "77aa02c1b3d4e5f6"))
             .startedAgain(() -> 0x5f0c2a9be1d34c77L)
-            .heard("node2", new Life(2, 9, "a6b1c2d3e4f50617"));
+            .heard("node2", new Incarnation(2, 9, "a6b1c2d3e4f50617"));
 
     @TempDir
     private Path directory;
@@ -38,10 +38,10 @@ class FileFormsTest {
 
     @Test
     void lives_are_written_and_read_as_by_the_released_build() throws MalformedRecordException {
-        String lives = "{\"own\":\"1-3-5f0c2a9be1d34c77\",\"past\":[\"1-2-77aa02c1b3d4e5f6\"],"
+        String incarnations = "{\"own\":\"1-3-5f0c2a9be1d34c77\",\"past\":[\"1-2-77aa02c1b3d4e5f6\"],"
                 + "\"known\":{\"node2\":\"2-9-a6b1c2d3e4f50617\"},\"checksum\":\"0db88441\"}";
-        assertThat(new String(LIVES.toJson(), UTF_8)).isEqualTo(lives);
-        assertThat(Lives.fromJson(lives.getBytes(UTF_8))).isEqualTo(LIVES);
+        assertThat(new String(INCARNATIONS.toJson(), UTF_8)).isEqualTo(incarnations);
+        assertThat(Incarnations.fromJson(incarnations.getBytes(UTF_8))).isEqualTo(INCARNATIONS);
     }
 
     @Test

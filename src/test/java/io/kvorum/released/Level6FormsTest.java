@@ -3,8 +3,8 @@ package io.kvorum.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.Answerer.ByPart;
@@ -135,13 +135,13 @@ class Level6FormsTest {
         byte[] members = files.get("cluster.json");
         byte[] levels = files.get("levels.json");
         byte[] voters = files.get("voters.json");
-        byte[] lives = files.get("lives.json");
+        byte[] incarnations = files.get("lives.json");
         assertThat(text(Topology.fromJson(members).toJson())).isEqualTo(text(members));
         assertThat(text(Levels.fromJson(levels, "node1", new SpokenLevels(6, 6, 6, 1))
                         .toJson()))
                 .isEqualTo(text(levels));
         assertThat(text(VoterCodec.encode(VoterCodec.state(voters)))).isEqualTo(text(voters));
-        assertThat(text(Lives.fromJson(lives).toJson())).isEqualTo(text(lives));
+        assertThat(text(Incarnations.fromJson(incarnations).toJson())).isEqualTo(text(incarnations));
     }
 
     @Test

@@ -103,11 +103,11 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
 
     /** Writes until the incarnation of node1 advances. */
     private static void awaitAdvance(NodeProcesses cluster, Path scratch) throws IOException {
-        Path lives = scratch.resolve(NodeProcesses.DATA).resolve("node1/lives.json");
-        String before = new JsonObject(Files.readString(lives)).getString("own");
+        Path incarnations = scratch.resolve(NodeProcesses.DATA).resolve("node1/lives.json");
+        String before = new JsonObject(Files.readString(incarnations)).getString("own");
         await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
             cluster.api(1).put("busy", "yes", "?w=all");
-            return !before.equals(new JsonObject(Files.readString(lives)).getString("own"));
+            return !before.equals(new JsonObject(Files.readString(incarnations)).getString("own"));
         });
     }
 

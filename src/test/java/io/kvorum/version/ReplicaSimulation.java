@@ -39,7 +39,7 @@ final class ReplicaSimulation {
     private final List<Versioned> reached = new ArrayList<>(List.of(Versioned.empty()));
     private final List<Write> writes = new ArrayList<>();
     private final List<Attributes> attributes = new ArrayList<>();
-    private int lives;
+    private int incarnations;
 
     ReplicaSimulation(Random random, ConflictPolicy policy) {
         this.random = random;
@@ -48,7 +48,7 @@ final class ReplicaSimulation {
             int replica = i;
             walls[i] = 1000L + random.nextInt(50);
             clocks[i] = new HybridClock(() -> walls[replica], Long.MAX_VALUE);
-            actors[i] = "node" + i + "@" + lives++;
+            actors[i] = "node" + i + "@" + incarnations++;
             held[i] = Versioned.empty();
         }
     }
@@ -125,7 +125,7 @@ final class ReplicaSimulation {
     private void disturb(int replica) {
         walls[replica] += random.nextInt(200) - 80L;
         if (random.nextInt(3) == 0) {
-            actors[replica] = "node" + replica + "@" + lives++;
+            actors[replica] = "node" + replica + "@" + incarnations++;
             clocks[replica] = new HybridClock(() -> walls[replica], Long.MAX_VALUE);
             if (random.nextInt(4) == 0) {
                 held[replica] = Versioned.empty();

@@ -5,8 +5,8 @@ import io.kvorum.bus.CoordinatorMessages.Hear;
 import io.kvorum.bus.CoordinatorMessages.HearLevels;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
@@ -39,7 +39,7 @@ public final class PeerGate {
     private static final CharSequence NODE = HttpHeaders.createOptimized(InternalHeaders.NODE);
     private static final CharSequence RECEIVER = HttpHeaders.createOptimized(InternalHeaders.RECEIVER);
     private static final CharSequence ADDRESS = HttpHeaders.createOptimized(InternalHeaders.ADDRESS);
-    private static final CharSequence LIFE = HttpHeaders.createOptimized(InternalHeaders.LIFE);
+    private static final CharSequence INCARNATION = HttpHeaders.createOptimized(InternalHeaders.INCARNATION);
     private static final CharSequence KNOWS = HttpHeaders.createOptimized(InternalHeaders.KNOWS);
     private static final CharSequence LEVEL = HttpHeaders.createOptimized(InternalHeaders.LEVEL);
     private static final CharSequence DEADLINE = HttpHeaders.createOptimized(InternalHeaders.DEADLINE);
@@ -56,7 +56,7 @@ public final class PeerGate {
     private final long maxMillis;
     private final Supplier<Topology> topology;
     private final Supplier<Layout> layout;
-    private final Supplier<Lives> lives;
+    private final Supplier<Incarnations> incarnations;
     private final Supplier<Levels> levels;
     private final String version = BuildVersion.read();
     private Topology known;
@@ -73,7 +73,7 @@ public final class PeerGate {
      *
      * @param topology the topology in force; null before the node knows it
      * @param layout the one in force; null before the node knows it
-     * @param lives this node's life and those it knows; null before it knows them
+     * @param incarnations this node's life and those it knows; null before it knows them
      * @param levels the levels that this node speaks and uses; null before it knows them
      */
     public PeerGate(
@@ -81,7 +81,7 @@ public final class PeerGate {
             KvorumConfig config,
             Supplier<Topology> topology,
             Supplier<Layout> layout,
-            Supplier<Lives> lives,
+            Supplier<Incarnations> incarnations,
             Supplier<Levels> levels) {
         this.bus = bus;
         this.node = config.node().id();
@@ -93,7 +93,7 @@ public final class PeerGate {
         this.defaultMillis = config.quorum().peerTimeoutMs();
         this.maxMillis = config.quorum().maxTimeoutMs();
         this.topology = topology;
-        this.lives = lives;
+        this.incarnations = incarnations;
         this.levels = levels;
     }
 
@@ -120,7 +120,7 @@ public final class PeerGate {
         requireCluster(exchange, mustName);
         requireReceiver(exchange);
         requireLevelInUse(exchange);
-        tellLives(exchange);
+        tellIncarnations(exchange);
     }
 
     /**
@@ -128,7 +128,7 @@ public final class PeerGate {
      * The headers of the answer say all there is.
      */
     boolean isLookAtNewcomer(Exchange exchange) {
-        if (exchange.header(NODE) == null || exchange.header(LIFE) != null) {
+        if (exchange.header(NODE) == null || exchange.header(INCARNATION) != null) {
             return false;
         }
         greet(exchange, false);
@@ -165,7 +165,7 @@ public final class PeerGate {
 
     /** This node's own, once a call has passed {@link #enter}. */
     String incarnation() {
-        return lives.get().ownText();
+        return incarnations.get().ownText();
     }
 
     private boolean isMemberOfAny() {
@@ -176,8 +176,8 @@ public final class PeerGate {
      * What the node knew before the call: what it hears by it is no memory. While it looks for its cluster it tells nobody but
      * nodes of its own id, for one of them may be itself, and another one must not run.
      */
-    private void tellLives(Exchange exchange) {
-        Lives told = lives.get();
+    private void tellIncarnations(Exchange exchange) {
+        Incarnations told = incarnations.get();
         String caller = exchange.header(NODE);
         if (told == null || caller == null) {
             return;
@@ -187,10 +187,10 @@ public final class PeerGate {
         if (!(isMemberOfAny() || caller.equals(node))) {
             return;
         }
-        exchange.putHeader(LIFE, told.ownText());
-        String knownLife = told.knownText(caller);
-        if (knownLife != null) {
-            exchange.putHeader(KNOWS, knownLife);
+        exchange.putHeader(INCARNATION, told.ownText());
+        String knownIncarnation = told.knownText(caller);
+        if (knownIncarnation != null) {
+            exchange.putHeader(KNOWS, knownIncarnation);
         }
     }
 
@@ -389,16 +389,16 @@ public final class PeerGate {
      */
     Future<Void> heard(Exchange exchange, long deadlineNanos) {
         String caller = exchange.header(NODE);
-        String life = exchange.header(LIFE);
-        Lives told = lives.get();
-        if (caller == null || life == null || told == null) {
+        String incarnation = exchange.header(INCARNATION);
+        Incarnations told = incarnations.get();
+        if (caller == null || incarnation == null || told == null) {
             return AT_ONCE;
         }
         hearLevels(exchange, caller);
-        if (told.agree(caller, life, exchange.header(KNOWS))) {
+        if (told.agree(caller, incarnation, exchange.header(KNOWS))) {
             return AT_ONCE;
         }
-        Hear hear = new Hear(caller, life, exchange.header(KNOWS));
+        Hear hear = new Hear(caller, incarnation, exchange.header(KNOWS));
         return bus.ask(hear, exchange.waitMillis(deadlineNanos));
     }
 

@@ -3,7 +3,7 @@ package io.kvorum.http.internal;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.NextSlice;
 import io.kvorum.bus.StorageMessages.Slice;
-import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -43,7 +43,7 @@ final class TransferRoutes {
     }
 
     private TransferCursors cursors(TransferRequest request) {
-        return new TransferCursors(Life.parse(gate.incarnation()).mark(), readGate.stateSince(request.since()));
+        return new TransferCursors(Incarnation.parse(gate.incarnation()).mark(), readGate.stateSince(request.since()));
     }
 
     private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice) {

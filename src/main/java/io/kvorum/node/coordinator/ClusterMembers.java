@@ -5,9 +5,9 @@ import io.kvorum.bus.HandlerTable;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.ClockState;
 import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.SpokenLevels;
@@ -59,7 +59,10 @@ final class ClusterMembers implements Members.Ports {
 
     /** What the other subsystems do when a member restarts, this node turns out to have lost data, or the level rises. */
     record Dependents(
-            Consumer<String> restarted, Consumer<Life> behind, Supplier<Future<Void>> saveLoss, Runnable levelRisen) {}
+            Consumer<String> restarted,
+            Consumer<Incarnation> behind,
+            Supplier<Future<Void>> saveLoss,
+            Runnable levelRisen) {}
 
     ClusterMembers(
             KvorumConfig config,
@@ -75,8 +78,8 @@ final class ClusterMembers implements Members.Ports {
         this.ports = ports;
         this.dependents = dependents;
         this.hasFounded = starting.foundingLevel() >= Level.PROMISE_FLOOR.number();
-        this.proposedClusterId =
-                ClusterId.propose(ports.clock().wallMillis(), starting.lives().own());
+        this.proposedClusterId = ClusterId.propose(
+                ports.clock().wallMillis(), starting.incarnations().own());
         Member self = new Member(config.node().id(), address);
         members = new Members(
                 self, starting, config.cluster().vnodes(), view.readGate(), ports.clock(), ports.entropy(), this);
@@ -117,7 +120,7 @@ final class ClusterMembers implements Members.Ports {
         Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
                 change -> change.compose(changed -> peers.announce()).map(told -> views.current());
         handlers.on(CoordinatorMessages.Hear.class, told -> members.incarnationMonitor()
-                        .hear(told.node(), told.life(), told.knows()))
+                        .hear(told.node(), told.incarnation(), told.knows()))
                 .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
                 .on(
                         CoordinatorMessages.CatchUp.class,
@@ -173,8 +176,8 @@ final class ClusterMembers implements Members.Ports {
     }
 
     @Override
-    public Future<Void> save(Lives lives) {
-        return storage.save(StateFile.LIVES, lives);
+    public Future<Void> save(Incarnations incarnations) {
+        return storage.save(StateFile.INCARNATIONS, incarnations);
     }
 
     @Override
@@ -183,8 +186,8 @@ final class ClusterMembers implements Members.Ports {
     }
 
     @Override
-    public void publish(Lives lives) {
-        view.show(lives);
+    public void publish(Incarnations incarnations) {
+        view.show(incarnations);
     }
 
     @Override
@@ -208,7 +211,7 @@ final class ClusterMembers implements Members.Ports {
     }
 
     @Override
-    public void behind(Life remembered) {
+    public void behind(Incarnation remembered) {
         dependents.behind().accept(remembered);
     }
 

@@ -51,7 +51,7 @@ final class ClusterVoters implements PaxosPorts {
         this.replicas = replicas;
         this.batchBytes = limits.batchBytes();
         this.topology = members.membership()::topology;
-        this.thisStart = members.incarnationMonitor().lives().ownText() + "/";
+        this.thisStart = members.incarnationMonitor().incarnations().ownText() + "/";
     }
 
     /** Has this answer what other nodes ask. */

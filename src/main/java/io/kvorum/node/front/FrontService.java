@@ -55,7 +55,7 @@ public final class FrontService {
         this.view = view;
         home = new HomeLoop(ports.bus(), config);
         FrontLinks.Known known = new FrontLinks.Known(
-                view::topology, view::lives, service.members().levels()::levels);
+                view::topology, view::incarnations, service.members().levels()::levels);
         links = new FrontLinks(
                 service.peers(), home, known, ports.wire(), ports.clock(), ports.scheduler()::soon, ports.entropy());
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());

@@ -1,6 +1,6 @@
 package io.kvorum.node.meters;
 
-import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Topology;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.replication.transfer.TransferListener;
@@ -33,7 +33,7 @@ public final class TransferMeters implements TransferListener {
     }
 
     @Override
-    public void behind(Life remembered) {
+    public void behind(Incarnation remembered) {
         losses.increment();
         LOG.warn(
                 "This node has lost data because its disk was replaced, rolled back or corrupted."

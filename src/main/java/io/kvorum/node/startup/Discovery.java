@@ -94,7 +94,7 @@ public final class Discovery {
             KvorumConfig config, StoredState stored, String address, NodeView view, CoordinatorService.Ports ports) {
         Arrival arrival = new Arrival(
                 new Member(config.node().id(), address),
-                stored.lives().ownText(),
+                stored.incarnations().ownText(),
                 stored.levels().own().speaks(),
                 stored.topology(),
                 config.cluster().peers(),
@@ -103,7 +103,7 @@ public final class Discovery {
         view.readGate().unconfirmed();
         // Whoever finds the lives tells the levels too, perhaps on another thread.
         view.show(stored.levels());
-        view.show(stored.lives());
+        view.show(stored.incarnations());
         if (stored.topology() == null) {
             view.show(
                     Topology.NONE,

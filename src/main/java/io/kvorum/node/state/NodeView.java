@@ -1,7 +1,7 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.Topology;
@@ -28,7 +28,7 @@ public final class NodeView {
     private volatile Supplier<SortedMap<String, Long>> setAside = Collections::emptySortedMap;
     private volatile Topology topology;
     private volatile Layout layout;
-    private volatile Lives lives;
+    private volatile Incarnations incarnations;
     private volatile Levels levels;
 
     /** Nothing is known yet. */
@@ -81,7 +81,7 @@ public final class NodeView {
     }
 
     public OldFilesStatus oldFiles() {
-        Lives known = lives;
+        Incarnations known = incarnations;
         return OldFilesStatus.of(known != null && known.isQuarantined(), setAside.get());
     }
 
@@ -103,8 +103,8 @@ public final class NodeView {
     }
 
     /** The node's life and those it knows, null before they are known. */
-    public Lives lives() {
-        return lives;
+    public Incarnations incarnations() {
+        return incarnations;
     }
 
     /** The levels that the node speaks and uses, and what it heard of the others', null before they are known. */
@@ -118,8 +118,8 @@ public final class NodeView {
         topology = inForce;
     }
 
-    public void show(Lives inForce) {
-        lives = inForce;
+    public void show(Incarnations inForce) {
+        incarnations = inForce;
     }
 
     public void show(Levels inForce) {

@@ -36,8 +36,8 @@ public final class StartingFiles {
             forgetOwnCluster(stored, id);
         }
         Topology settled = directory.read(StateFile.SETTLED).orElse(null);
-        DataLossCheck check =
-                new DataLossCheck(id, start, stored.lives(), stored.isEmpty(), directory.exists(StateFile.TOPOLOGY));
+        DataLossCheck check = new DataLossCheck(
+                id, start, stored.incarnations(), stored.isEmpty(), directory.exists(StateFile.TOPOLOGY));
         if (settled == null) {
             settled = check.assumedSettled(!directory.setAside().isEmpty());
             directory.write(StateFile.SETTLED, settled);
@@ -59,7 +59,7 @@ public final class StartingFiles {
                 start.topology(),
                 settled,
                 quorum,
-                stored.lives(),
+                stored.incarnations(),
                 stored.levels(),
                 start.foundingLevel(),
                 voterUnder(id, placement, leavesOwnCluster ? null : stored.voter(), directory),

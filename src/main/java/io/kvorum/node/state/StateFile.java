@@ -1,7 +1,7 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.replication.paxos.voters.VoterCodec;
@@ -32,10 +32,10 @@ public record StateFile<T>(
             "Without the file, the node must copy its keys from the other members before it can serve reads");
 
     /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
-    public static final StateFile<Lives> LIVES = dispensable(
+    public static final StateFile<Incarnations> INCARNATIONS = dispensable(
             "lives.json",
-            Lives::toJson,
-            Lives::fromJson,
+            Incarnations::toJson,
+            Incarnations::fromJson,
             "No action is needed: the node will rebuild the file and restore any missing data from the other members");
 
     /** After damage the node is added again as a new voter. */

@@ -1,8 +1,8 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * @param directory from which it was read
  * @param topology the last known member list, with the addresses that the configuration gives; null when there is none
  * @param voter what it was as a voter; null when it is a new one
- * @param lives the life of its data, this start included, and what it knows of the others'
+ * @param incarnations the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that this node speaks and uses, and what it heard of the others'
  * @param isEmpty whether it holds no records
  * @param lostRecords whether recovery had to leave records out
@@ -28,7 +28,7 @@ public record StoredState(
         StateDirectory directory,
         Topology topology,
         VoterState voter,
-        Lives lives,
+        Incarnations incarnations,
         Levels levels,
         boolean isEmpty,
         boolean lostRecords) {
@@ -59,7 +59,7 @@ public record StoredState(
      * start is counted, for a restored copy is known by its missing {@code lives.json}.
      */
     static VoterState readVoter(StateDirectory directory, boolean lostRecords) throws IOException {
-        boolean reliable = !lostRecords && directory.exists(StateFile.LIVES);
+        boolean reliable = !lostRecords && directory.exists(StateFile.INCARNATIONS);
         VoterState voter = reliable ? directory.read(StateFile.VOTER).orElse(null) : null;
         if (voter == null && directory.exists(StateFile.VOTER)) {
             directory.deleteDurably(StateFile.VOTER);
@@ -68,13 +68,13 @@ public record StoredState(
     }
 
     /** Counts this start on disk before anybody hears of it. Without a readable file a life begins. */
-    private static Lives countStart(StateDirectory directory, Entropy entropy) throws IOException {
-        Lives lives = directory
-                .read(StateFile.LIVES)
+    private static Incarnations countStart(StateDirectory directory, Entropy entropy) throws IOException {
+        Incarnations incarnations = directory
+                .read(StateFile.INCARNATIONS)
                 .map(before -> before.startedAgain(entropy))
-                .orElseGet(() -> Lives.of(Life.first(entropy)));
-        directory.tryWrite(StateFile.LIVES, lives);
-        return lives;
+                .orElseGet(() -> Incarnations.of(Incarnation.first(entropy)));
+        directory.tryWrite(StateFile.INCARNATIONS, incarnations);
+        return incarnations;
     }
 
     /**

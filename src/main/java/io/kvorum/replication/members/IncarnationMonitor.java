@@ -1,7 +1,7 @@
 package io.kvorum.replication.members;
 
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Entropy;
@@ -24,7 +24,7 @@ public final class IncarnationMonitor implements TopologyListener {
     private final QuorumSpec configured;
     private final Store store;
     private final Entropy entropy;
-    private final Consumer<Life> whenBehind;
+    private final Consumer<Incarnation> whenBehind;
     private final ReadGate readGate;
     private final Set<String> strangers = new TreeSet<>();
     /** Members that have told what they knew of this node before this start, and knew nothing that it has forgotten. */
@@ -51,11 +51,11 @@ public final class IncarnationMonitor implements TopologyListener {
 
     private boolean advanceDue;
 
-    /** Whether the disk lacks something of {@link #lives}. */
+    /** Whether the disk lacks something of {@link #incarnations}. */
     private boolean unsaved;
 
     private Topology topology;
-    private Lives lives;
+    private Incarnations incarnations;
     private boolean confirmed;
     private boolean actorSettled;
     private boolean lossUnsaved;
@@ -66,20 +66,20 @@ public final class IncarnationMonitor implements TopologyListener {
     /** Keeps the lives across restarts, and shows them to those who answer calls. */
     public interface Store {
         /** Completes when they are on disk. */
-        Future<Void> save(Lives lives);
+        Future<Void> save(Incarnations incarnations);
 
         /** Completes when it is on disk which data this node lacks. */
         Future<Void> saveLoss();
 
         /** These are in force; called before they are on disk. */
-        void publish(Lives lives);
+        void publish(Incarnations incarnations);
 
         /** Another node has started again, or is heard of for the first time. */
         void heardOfStart(String node);
     }
 
     /**
-     * @param lives as they are on disk, this start included
+     * @param incarnations as they are on disk, this start included
      * @param configured N, W and R until a move changes them
      * @param readGate closed until this node holds what it should, or knows that it does not
      * @param whenBehind data were lost, for others remember this life; renews the actor, and asks for what is missing
@@ -87,16 +87,16 @@ public final class IncarnationMonitor implements TopologyListener {
     public IncarnationMonitor(
             String self,
             Topology topology,
-            Lives lives,
+            Incarnations incarnations,
             QuorumSpec configured,
             Store store,
             Entropy entropy,
             ReadGate readGate,
-            Consumer<Life> whenBehind) {
+            Consumer<Incarnation> whenBehind) {
         this.self = self;
         this.topology = topology;
         this.atStart = topology;
-        this.lives = lives;
+        this.incarnations = incarnations;
         this.configured = configured;
         this.store = store;
         this.entropy = entropy;
@@ -111,21 +111,21 @@ public final class IncarnationMonitor implements TopologyListener {
      * @param lostRecords whether recovery had to leave records out
      */
     public Future<Void> start(boolean lostRecords) {
-        store.publish(lives);
+        store.publish(incarnations);
         if (lostRecords) {
-            return behind(lives.own());
+            return behind(incarnations.own());
         }
         decide();
         return Future.succeededFuture();
     }
 
-    public Lives lives() {
-        return lives;
+    public Incarnations incarnations() {
+        return incarnations;
     }
 
     /** Whether somebody has seen that this node holds what it should, or it knows that it does not. */
     public boolean isConfirmed() {
-        return confirmed && !lives.isQuarantined();
+        return confirmed && !incarnations.isQuarantined();
     }
 
     /** Whether every member has been heard since this start. Before that, one of them may still know that this node's files are old. */
@@ -140,7 +140,7 @@ public final class IncarnationMonitor implements TopologyListener {
 
     public void endQuarantine() {
         quarantineIsPrecaution = false;
-        keep(lives.withQuarantine(false));
+        keep(incarnations.withQuarantine(false));
         updateGate();
     }
 
@@ -154,10 +154,11 @@ public final class IncarnationMonitor implements TopologyListener {
 
     /** Advances this node's incarnation, and yields whether it did. Others hear of it only once it is on disk, so a crash is no loss. */
     public Future<Boolean> advance() {
-        Life before = lives.own();
+        Incarnation before = incarnations.own();
         advanceDue = true;
-        return keep(lives)
-                .map(saved -> lives.own().follows(before) && lives.own().isSameStart(before));
+        return keep(incarnations)
+                .map(saved ->
+                        incarnations.own().follows(before) && incarnations.own().isSameStart(before));
     }
 
     /** Whether every member knows how far this node's incarnation has advanced. */
@@ -167,7 +168,7 @@ public final class IncarnationMonitor implements TopologyListener {
 
     /** Completes when it is on disk how far the others have advanced, as far as the disk takes it. */
     public Future<Void> flush() {
-        return unsaved ? keep(lives) : saved;
+        return unsaved ? keep(incarnations) : saved;
     }
 
     /**
@@ -188,7 +189,7 @@ public final class IncarnationMonitor implements TopologyListener {
      * disk that may have been replaced: members may have come since, and be the replicas now of what it takes for its own.
      */
     public boolean isAcquainted() {
-        return confirmed || lives.knowAnybody();
+        return confirmed || incarnations.knowAnybody();
     }
 
     @Override
@@ -201,29 +202,33 @@ public final class IncarnationMonitor implements TopologyListener {
      * Whether what a call told of lives must be heard ({@link #hear}). Cheap, for it is asked with every call: once all is
      * decided, what says nothing new need not.
      */
-    public boolean isNews(String node, String life, String knows) {
-        return !confirmed || !actorSettled || !heardAll || !lives.agree(node, life, knows) || !upToDate.contains(node);
+    public boolean isNews(String node, String incarnation, String knows) {
+        return !confirmed
+                || !actorSettled
+                || !heardAll
+                || !incarnations.agree(node, incarnation, knows)
+                || !upToDate.contains(node);
     }
 
     /**
      * Another node told of lives.
      *
-     * @param life what it says of itself, null when nothing
+     * @param incarnation what it says of itself, null when nothing
      * @param knows what it knows of this node, null when nothing
      * @return completes, and never fails, when all that is new is on disk, as far as the disk takes it
      */
-    public Future<Void> hear(String node, String life, String knows) {
+    public Future<Void> hear(String node, String incarnation, String knows) {
         Future<Void> remembered = saved;
-        Life theirs = parsed(life);
+        Incarnation theirs = parsed(incarnation);
         if (theirs != null) {
-            Lives more = lives.heard(node, theirs);
-            Life before = parsed(lives.knownText(node));
+            Incarnations more = incarnations.heard(node, theirs);
+            Incarnation before = parsed(incarnations.knownText(node));
             if (before != null && theirs.isSameStart(before)) {
                 // Busy members advance every few seconds, and no request should wait for the disk because of that.
                 unsaved |= theirs.follows(before);
-                lives = more;
+                incarnations = more;
                 store.publish(more);
-            } else if (!more.equals(lives)) {
+            } else if (!more.equals(incarnations)) {
                 remembered = keep(more);
                 store.heardOfStart(node);
             }
@@ -231,21 +236,22 @@ public final class IncarnationMonitor implements TopologyListener {
         if (!heardAll) {
             heard.add(node);
         }
-        Life ours = parsed(knows);
-        if (ours != null && lives.isBehind(ours)) {
+        Incarnation ours = parsed(knows);
+        if (ours != null && incarnations.isBehind(ours)) {
             return rolledBack(ours);
         }
-        if (lives.own().equals(ours)) {
+        if (incarnations.own().equals(ours)) {
             upToDate.add(node);
         } else {
             upToDate.remove(node);
         }
-        boolean knewEarlier =
-                ours != null && lives.own().follows(ours) && !lives.own().isSameStart(ours);
+        boolean knewEarlier = ours != null
+                && incarnations.own().follows(ours)
+                && !incarnations.own().isSameStart(ours);
         if (!actorSettled) {
             if (knewEarlier || knows == null) {
                 witnesses.add(node);
-            } else if (lives.own().equals(ours)) {
+            } else if (incarnations.own().equals(ours)) {
                 informed.add(node);
             }
         }
@@ -255,7 +261,7 @@ public final class IncarnationMonitor implements TopologyListener {
             strangers.add(node);
             if (!atStart.isNode(node) && beginQuarantine()) {
                 quarantineIsPrecaution = true;
-                remembered = keep(lives);
+                remembered = keep(incarnations);
                 whenQuarantined.run();
             }
         }
@@ -270,18 +276,18 @@ public final class IncarnationMonitor implements TopologyListener {
         }
     }
 
-    private static Life parsed(String text) {
+    private static Incarnation parsed(String text) {
         if (text == null) {
             return null;
         }
         try {
-            return Life.parse(text);
+            return Incarnation.parse(text);
         } catch (IllegalArgumentException unreadable) {
             return null;
         }
     }
 
-    private Future<Void> rolledBack(Life known) {
+    private Future<Void> rolledBack(Incarnation known) {
         quarantineIsPrecaution = false;
         boolean begins = beginQuarantine();
         Future<Void> kept = behind(known);
@@ -293,18 +299,18 @@ public final class IncarnationMonitor implements TopologyListener {
 
     /** Says whether the files need a check that is not under way yet. */
     private boolean beginQuarantine() {
-        if (whenQuarantined == null || lives.isQuarantined()) {
+        if (whenQuarantined == null || incarnations.isQuarantined()) {
             return false;
         }
-        lives = lives.withQuarantine(true);
+        incarnations = incarnations.withQuarantine(true);
         updateGate();
         return true;
     }
 
-    private Future<Void> behind(Life known) {
+    private Future<Void> behind(Incarnation known) {
         upToDate.clear();
-        Lives renewed = lives.renewed(known, entropy);
-        lives = renewed;
+        Incarnations renewed = incarnations.renewed(known, entropy);
+        incarnations = renewed;
         actorRenewed();
         store.publish(renewed);
         whenBehind.accept(known);
@@ -353,8 +359,8 @@ public final class IncarnationMonitor implements TopologyListener {
         }
     }
 
-    private Future<Void> keep(Lives changed) {
-        lives = changed;
+    private Future<Void> keep(Incarnations changed) {
+        incarnations = changed;
         store.publish(changed);
         if (saving) {
             if (nextSave == null) {
@@ -372,7 +378,7 @@ public final class IncarnationMonitor implements TopologyListener {
     /** To be called now and then: a loss that the disk did not take is tried again. */
     public void saveLossAgain() {
         if (lossUnsaved && !saving) {
-            keep(lives);
+            keep(incarnations);
         }
     }
 
@@ -382,7 +388,7 @@ public final class IncarnationMonitor implements TopologyListener {
      */
     private void save(Promise<Void> promise) {
         saving = true;
-        Lives changed = advanceDue ? lives.advanced() : lives;
+        Incarnations changed = advanceDue ? incarnations.advanced() : incarnations;
         advanceDue = false;
         unsaved = false;
         boolean withLoss = lossUnsaved;
@@ -392,10 +398,10 @@ public final class IncarnationMonitor implements TopologyListener {
             saving = false;
             lossUnsaved |= withLoss && done.failed();
             unsaved |= done.failed();
-            if (done.succeeded() && changed.own().follows(lives.own())) {
-                lives = lives.advanced();
+            if (done.succeeded() && changed.own().follows(incarnations.own())) {
+                incarnations = incarnations.advanced();
                 upToDate.clear();
-                store.publish(lives);
+                store.publish(incarnations);
             }
             promise.complete();
             if (nextSave != null) {

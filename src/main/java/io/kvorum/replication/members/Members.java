@@ -1,8 +1,8 @@
 package io.kvorum.replication.members;
 
 import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Life;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -33,7 +33,7 @@ public final class Members implements Subsystem {
     /** This node's disk, the other members, and the other parts of this node. */
     public interface Ports extends TopologyStore, IncarnationMonitor.Store, LevelMonitor.Ports, ClockMonitor.Ports {
         /** This node has lost data, for others remember this incarnation of it. */
-        void behind(Life remembered);
+        void behind(Incarnation remembered);
 
         /** Has this node mint under another actor from the next write on. */
         void renewActor();
@@ -62,7 +62,7 @@ public final class Members implements Subsystem {
         this.readGate = readGate;
         membership = new Membership(start.topology(), start.quorum(), vnodes, ports);
         incarnationMonitor = new IncarnationMonitor(
-                self, start.topology(), start.lives(), start.quorum(), ports, entropy, readGate, ports::behind);
+                self, start.topology(), start.incarnations(), start.quorum(), ports, entropy, readGate, ports::behind);
         levels = new LevelMonitor(start.topology(), start.levels(), ports);
         clocks = new ClockMonitor(self, clock, start.topology(), ports);
         local = new LocalMember(member, () -> ports.attributes(levels.levels()), membership);
@@ -115,7 +115,7 @@ public final class Members implements Subsystem {
 
     /** Whether the data directory was new at this start. */
     public boolean startedEmpty() {
-        return start.lives().own().starts() == 1 && !start.forgotStarts();
+        return start.incarnations().own().starts() == 1 && !start.forgotStarts();
     }
 
     public ReadGate readGate() {

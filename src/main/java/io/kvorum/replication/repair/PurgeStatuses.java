@@ -37,7 +37,7 @@ final class PurgeStatuses {
 
     private State ownState() {
         IncarnationMonitor incarnationMonitor = host.members().incarnationMonitor();
-        if (incarnationMonitor.lives().isQuarantined()) {
+        if (incarnationMonitor.incarnations().isQuarantined()) {
             return State.QUARANTINED;
         }
         if (!incarnationMonitor.isConfirmed()) {

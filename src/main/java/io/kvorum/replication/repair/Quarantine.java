@@ -125,7 +125,7 @@ final class Quarantine implements PacedWalk.Visitor {
         if (!exchanges.isEmpty()) {
             return Future.any(exchanges);
         }
-        return members.incarnationMonitor().lives().knownNodes().stream()
+        return members.incarnationMonitor().incarnations().knownNodes().stream()
                         .allMatch(node -> topology.lastKnown(node).isPresent())
                 ? Future.succeededFuture()
                 : Future.failedFuture("The member list is out of date");
@@ -168,7 +168,7 @@ final class Quarantine implements PacedWalk.Visitor {
     /** A check that began as a precaution ends as soon as a member vouches for the files. */
     @Override
     public boolean isDone() {
-        return !members.incarnationMonitor().lives().isQuarantined();
+        return !members.incarnationMonitor().incarnations().isQuarantined();
     }
 
     @Override

@@ -15,9 +15,9 @@ import io.kvorum.bus.StorageMessages.Merge;
 import io.kvorum.bus.StorageMessages.MergeOfDeparted;
 import io.kvorum.bus.StorageMessages.MergeResults;
 import io.kvorum.bus.StorageMessages.Wanted;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
@@ -78,7 +78,7 @@ class InternalRoutesTest {
     @BeforeEach
     void mergeEverything() {
         api.asked.clear();
-        api.lives = null;
+        api.incarnations = null;
         api.storage = message -> Future.succeededFuture(
                 new MergeResults(Collections.nCopies(((Merge) message).records().size(), null)));
         api.coordinator = message -> Future.succeededFuture(null);
@@ -531,7 +531,7 @@ class InternalRoutesTest {
     @ParameterizedTest
     @CsvSource({"GET,/internal/ping", "GET,/internal/topology", "POST,/internal/topology", "POST,/internal/replicate"})
     void whoever_is_told_this_nodes_life_is_heard(String method, String path) {
-        api.lives = Lives.of(Life.parse("1-2-00000000000000aa"));
+        api.incarnations = Incarnations.of(Incarnation.parse("1-2-00000000000000aa"));
         byte[] body = path.endsWith("replicate") ? record("a").line() : api.topology.toJson();
         api.coordinator = message -> Future.succeededFuture(message instanceof Learn learn ? learn.topology() : null);
 
@@ -556,7 +556,7 @@ class InternalRoutesTest {
 
     @Test
     void what_a_node_says_of_levels_is_heard_when_it_goes_by_the_same_member_list() {
-        api.lives = Lives.of(Life.parse("1-2-00000000000000aa"));
+        api.incarnations = Incarnations.of(Incarnation.parse("1-2-00000000000000aa"));
         String said = "build=2,speaks=2,requires=1,uses=1";
         for (String digest : List.of("0000000000000001", api.topology.digest())) {
             RawHttp.Answer answer = api.send(
@@ -628,7 +628,7 @@ class InternalRoutesTest {
     @ParameterizedTest
     @CsvSource({"GET,/internal/ping", "GET,/internal/topology", "POST,/internal/topology", "POST,/internal/replicate"})
     void what_is_meant_for_another_node_is_refused_and_no_lives_are_told(String method, String path) {
-        api.lives = Lives.of(Life.parse("1-2-00000000000000aa"));
+        api.incarnations = Incarnations.of(Incarnation.parse("1-2-00000000000000aa"));
         byte[] body = path.endsWith("replicate") ? record("a").line() : api.topology.toJson();
 
         RawHttp.Answer answer = api.sendBytes(

@@ -6,8 +6,8 @@ import io.kvorum.bus.Bus;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.Slice;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -19,8 +19,8 @@ import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.testing.ForgottenIncarnations;
 import io.kvorum.testing.ForgottenLevels;
-import io.kvorum.testing.ForgottenLives;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
@@ -37,7 +37,7 @@ class TransferRoutesTest {
             Topology.initial(List.of(new Member("node1", "localhost:1"), new Member("node2", "localhost:2")));
 
     private final ReadGate readGate = new ReadGate("node1");
-    private final Lives lives = Lives.of(Life.first(new SeededEntropy(1)));
+    private final Incarnations incarnations = Incarnations.of(Incarnation.first(new SeededEntropy(1)));
 
     private Wire.Reply answer() {
         Bus empty = new Bus() {
@@ -59,7 +59,7 @@ class TransferRoutesTest {
                 readGate,
                 () -> TOPOLOGY,
                 () -> null,
-                () -> lives,
+                () -> incarnations,
                 () -> ForgottenLevels.first("node1"),
                 () -> HealthSource.Status.UP);
         TransferRequest request = new TransferRequest("node2", Rings.members("node1", "node2"), Rings.members(), 0);
@@ -89,14 +89,14 @@ class TransferRoutesTest {
         IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 TOPOLOGY,
-                lives,
+                incarnations,
                 Rings.USUAL,
-                new ForgottenLives(),
+                new ForgottenIncarnations(),
                 new SeededEntropy(1),
                 readGate,
                 known -> {});
         assertThat(answer().status()).isEqualTo(503);
-        watch.hear("node2", lives.ownText(), null);
+        watch.hear("node2", incarnations.ownText(), null);
         assertThat(answer().status()).isEqualTo(200);
     }
 }

@@ -8,9 +8,9 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.RenewActor;
 import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.StartingState;
@@ -64,7 +64,7 @@ class CoordinatorServiceTest {
     };
 
     private CoordinatorService started(Topology topology) {
-        Lives lives = Lives.of(Life.first(entropy));
+        Incarnations incarnations = Incarnations.of(Incarnation.first(entropy));
         Levels levels = Levels.of("node1", new SpokenLevels(1, 1, 1, 1));
         CoordinatorService service = new CoordinatorService(
                 config,
@@ -72,7 +72,7 @@ class CoordinatorServiceTest {
                         topology,
                         topology,
                         QuorumSpec.majoritiesOf(1),
-                        lives,
+                        incarnations,
                         levels,
                         1,
                         null,

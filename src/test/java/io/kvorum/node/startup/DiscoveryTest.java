@@ -39,7 +39,7 @@ class DiscoveryTest {
     private static final Member NODE1 = new Member("node1", "a:1");
     private static final Member SELF = new Member("node2", "b:1");
     private static final Topology ONE = Topology.initial(List.of(NODE1));
-    private static final String LIFE = "1-1-00000000000000aa";
+    private static final String INCARNATION = "1-1-00000000000000aa";
 
     private final VirtualTime time = new VirtualTime();
     private final List<Wire.Call> calls = new ArrayList<>();
@@ -52,9 +52,11 @@ class DiscoveryTest {
         }
     }
 
-    private static Future<Wire.Reply> member(String node, String life, Topology topology) {
+    private static Future<Wire.Reply> member(String node, String incarnation, Topology topology) {
         return Future.succeededFuture(new Reply(
-                200, Map.of(InternalHeaders.NODE, node, InternalHeaders.LIFE, life), Buffer.buffer(topology.toJson())));
+                200,
+                Map.of(InternalHeaders.NODE, node, InternalHeaders.INCARNATION, incarnation),
+                Buffer.buffer(topology.toJson())));
     }
 
     private Future<Wire.Reply> answer(Wire.Call call) {
@@ -82,7 +84,7 @@ class DiscoveryTest {
 
     @Test
     void a_join_that_was_not_answered_in_time_is_asked_for_again_until_the_list_names_the_node() {
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()))
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
                 .run();
         time.advance(60_000);
         assertThat(start.isComplete()).isFalse();
@@ -91,7 +93,7 @@ class DiscoveryTest {
         List<Topology> inForce = new ArrayList<>(List.of(ONE));
         world.put(NODE1.address(), call -> {
             if (call.method().equals("GET")) {
-                return member(NODE1.id(), LIFE, inForce.get(inForce.size() - 1));
+                return member(NODE1.id(), INCARNATION, inForce.get(inForce.size() - 1));
             }
             inForce.add(grown);
             return Future.failedFuture(new TimeoutException("no answer"));
@@ -103,10 +105,10 @@ class DiscoveryTest {
     @Test
     void a_twin_ends_the_start_within_fifteen_seconds_and_hears_where_the_other_one_is() {
         Topology both = Topology.initial(List.of(NODE1, new Member(SELF.id(), "x:1")));
-        world.put(NODE1.address(), call -> member(NODE1.id(), LIFE, both));
+        world.put(NODE1.address(), call -> member(NODE1.id(), INCARNATION, both));
         world.put("x:1", call -> member(SELF.id(), "1-7-00000000000000cc", both));
 
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null))
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1), null))
                 .run();
 
         time.advance(1_000);
@@ -125,7 +127,7 @@ class DiscoveryTest {
 
     @Test
     void whoever_waits_for_a_start_hears_that_it_was_stopped() {
-        Discovery discovery = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()));
+        Discovery discovery = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()));
         Future<Arrival.Start> start = discovery.run();
         discovery.stop();
         assertThat(start.failed()).isTrue();
@@ -136,7 +138,8 @@ class DiscoveryTest {
     @Test
     void a_founder_that_waits_logs_again_when_its_reason_changes() {
         try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
-            discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1), null)).run();
+            discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1), null))
+                    .run();
             time.advance(60_000);
             assertThat(log.all()).hasSize(1);
 
@@ -155,7 +158,7 @@ class DiscoveryTest {
                 node3.address(),
                 call -> Future.succeededFuture(
                         new Reply(204, Map.of(InternalHeaders.NODE, "node3", InternalHeaders.EPOCH, "0"), null)));
-        return discovery(new Arrival(SELF, LIFE, 2, null, List.of(NODE1, node3), null))
+        return discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1, node3), null))
                 .run();
     }
 
@@ -184,12 +187,14 @@ class DiscoveryTest {
     void a_proxy_that_answers_a_join_does_not_end_the_start(ProxyReply reply) {
         world.put(
                 NODE1.address(),
-                call -> call.method().equals("GET") ? member(NODE1.id(), LIFE, ONE) : Future.succeededFuture(reply));
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, LIFE, 2, null, List.of(), NODE1.address()))
+                call -> call.method().equals("GET")
+                        ? member(NODE1.id(), INCARNATION, ONE)
+                        : Future.succeededFuture(reply));
+        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
                 .run();
         assertThat(time.runUntil(start::isComplete, 10_000)).isFalse();
 
-        world.put(NODE1.address(), call -> member(NODE1.id(), LIFE, ONE.join(SELF)));
+        world.put(NODE1.address(), call -> member(NODE1.id(), INCARNATION, ONE.join(SELF)));
         assertThat(time.runUntil(start::succeeded, 10_000)).isTrue();
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.Arrival;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -40,7 +40,8 @@ class MemberListDamageTest {
         StateDirectory files = new StateDirectory(disk, clock, salvage);
         Topology stored = StartingTopology.read(files, CONFIG, "localhost:8081");
         Topology starting = stored == null ? CONFIGURED : stored;
-        StoredState state = new StoredState(files, stored, null, Lives.of(Life.first(() -> 7)), null, false, false);
+        StoredState state =
+                new StoredState(files, stored, null, Incarnations.of(Incarnation.first(() -> 7)), null, false, false);
         return new Lists(
                 starting,
                 StartingFiles.read(state, new Arrival.Start(starting, starting), CONFIG)

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.AcceptorState;
 import io.kvorum.cluster.Arrival;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterLists;
@@ -49,8 +49,8 @@ class StartingFilesTest {
         KvorumConfig config =
                 Configs.of(Stream.concat(Stream.of("node.id=b", "cluster.join=a:8080"), Stream.of(settings))
                         .toArray(String[]::new));
-        StoredState state =
-                new StoredState(directory, stored, VOTER, Lives.of(Life.first(() -> 1)), null, isEmpty, false);
+        StoredState state = new StoredState(
+                directory, stored, VOTER, Incarnations.of(Incarnation.first(() -> 1)), null, isEmpty, false);
         return StartingFiles.read(state, new Arrival.Start(topology, topology, 1, toldN), config);
     }
 

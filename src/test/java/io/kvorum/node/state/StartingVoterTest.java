@@ -24,7 +24,7 @@ class StartingVoterTest {
     private final byte[] file = VoterCodec.encode(state);
 
     private FaultyDisk disk() {
-        return FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file, StateFile.LIVES.name(), new byte[1]));
+        return FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file, StateFile.INCARNATIONS.name(), new byte[1]));
     }
 
     private static StateDirectory directory(FaultyDisk disk) {

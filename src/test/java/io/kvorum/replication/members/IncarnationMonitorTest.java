@@ -2,8 +2,8 @@ package io.kvorum.replication.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
@@ -20,21 +20,21 @@ class IncarnationMonitorTest {
     private static final String OTHER = "1-4-00000000000000aa";
 
     private final SeededEntropy entropy = new SeededEntropy(1);
-    private final Lives earlier = Lives.of(Life.first(entropy));
-    private final Lives started = earlier.startedAgain(entropy);
+    private final Incarnations earlier = Incarnations.of(Incarnation.first(entropy));
+    private final Incarnations started = earlier.startedAgain(entropy);
     private final ReadGate readGate = new ReadGate("node1");
-    private final List<Lives> published = new ArrayList<>();
+    private final List<Incarnations> published = new ArrayList<>();
     private final List<Promise<Void>> saves = new ArrayList<>();
     private final List<String> heardOf = new ArrayList<>();
-    private final List<Life> behind = new ArrayList<>();
+    private final List<Incarnation> behind = new ArrayList<>();
     private final List<Promise<Void>> lossSaves = new ArrayList<>();
-    private Lives onDisk;
+    private Incarnations onDisk;
 
     private final class Disk implements IncarnationMonitor.Store {
         @Override
-        public Future<Void> save(Lives lives) {
+        public Future<Void> save(Incarnations incarnations) {
             saves.add(Promise.promise());
-            return saves.get(saves.size() - 1).future().onSuccess(saved -> onDisk = lives);
+            return saves.get(saves.size() - 1).future().onSuccess(saved -> onDisk = incarnations);
         }
 
         @Override
@@ -44,8 +44,8 @@ class IncarnationMonitorTest {
         }
 
         @Override
-        public void publish(Lives lives) {
-            published.add(lives);
+        public void publish(Incarnations incarnations) {
+            published.add(incarnations);
         }
 
         @Override
@@ -60,16 +60,16 @@ class IncarnationMonitorTest {
                 .toList());
     }
 
-    private IncarnationMonitor watch(int members, Lives lives, boolean lostRecords) {
-        return watch(members, 2, lives, lostRecords);
+    private IncarnationMonitor watch(int members, Incarnations incarnations, boolean lostRecords) {
+        return watch(members, 2, incarnations, lostRecords);
     }
 
-    private IncarnationMonitor watch(int members, int w, Lives lives, boolean lostRecords) {
-        onDisk = lives;
+    private IncarnationMonitor watch(int members, int w, Incarnations incarnations, boolean lostRecords) {
+        onDisk = incarnations;
         IncarnationMonitor watch = new IncarnationMonitor(
                 "node1",
                 members(members),
-                lives,
+                incarnations,
                 new QuorumSpec(Math.max(3, w), w, 2),
                 new Disk(),
                 entropy,
@@ -134,7 +134,7 @@ class IncarnationMonitorTest {
         watch.hear("node4", OTHER, null);
         saves.get(0).complete();
         assertThat(checks).containsExactly("begun");
-        assertThat(published).last().matches(Lives::isQuarantined);
+        assertThat(published).last().matches(Incarnations::isQuarantined);
 
         watch.hear("node2", OTHER, earlier.ownText());
         assertThat(answersReads()).isTrue();
@@ -168,8 +168,8 @@ class IncarnationMonitorTest {
         Future<Void> heard = watch.hear("node2", OTHER, started.ownText());
 
         assertThat(behind).containsExactly(started.own());
-        assertThat(watch.lives().own().follows(started.own())).isTrue();
-        assertThat(published.get(published.size() - 1)).isEqualTo(watch.lives());
+        assertThat(watch.incarnations().own().follows(started.own())).isTrue();
+        assertThat(published.get(published.size() - 1)).isEqualTo(watch.incarnations());
         assertThat(heard.isComplete()).isFalse();
     }
 
@@ -201,7 +201,7 @@ class IncarnationMonitorTest {
         lossSaves.get(2).complete();
         saves.get(0).complete();
 
-        assertThat(onDisk).isEqualTo(watch.lives());
+        assertThat(onDisk).isEqualTo(watch.incarnations());
         watch.saveLossAgain();
         assertThat(lossSaves).as("it is on disk").hasSize(3);
     }
@@ -216,16 +216,16 @@ class IncarnationMonitorTest {
         behind.clear();
 
         IncarnationMonitor restarted = watch(3, onDisk.startedAgain(entropy), false);
-        restarted.hear("node2", OTHER, watch.lives().ownText());
+        restarted.hear("node2", OTHER, watch.incarnations().ownText());
 
-        assertThat(behind).containsExactly(watch.lives().own());
+        assertThat(behind).containsExactly(watch.incarnations().own());
     }
 
     @Test
     void second_loss_is_written_before_the_life_that_follows_from_it() {
         IncarnationMonitor watch = watch(3, earlier, false);
         watch.hear("node2", null, started.ownText());
-        Lives first = watch.lives();
+        Incarnations first = watch.incarnations();
         watch.hear("node3", null, first.startedAgain(entropy).ownText());
 
         lossSaves.get(0).complete();
@@ -241,7 +241,7 @@ class IncarnationMonitorTest {
         IncarnationMonitor watch = watch(3, started, true);
 
         assertThat(behind).containsExactly(started.own());
-        assertThat(watch.lives().own().generation()).isEqualTo(2);
+        assertThat(watch.incarnations().own().generation()).isEqualTo(2);
     }
 
     @Test
@@ -250,7 +250,7 @@ class IncarnationMonitorTest {
 
         Future<Void> first = watch.hear("node2", OTHER, earlier.ownText());
         Future<Void> second = watch.hear("node3", OTHER, earlier.ownText());
-        assertThat(watch.lives().knownText("node3")).isEqualTo(OTHER);
+        assertThat(watch.incarnations().knownText("node3")).isEqualTo(OTHER);
         assertThat(saves).hasSize(1);
         saves.get(0).complete();
         assertThat(first.succeeded()).isTrue();
@@ -263,11 +263,11 @@ class IncarnationMonitorTest {
     @Test
     void each_start_of_another_node_is_told_once() {
         IncarnationMonitor watch = watch(3, started, false);
-        Life first = Life.first(entropy);
-        Life second = Lives.of(first).startedAgain(entropy).own();
+        Incarnation first = Incarnation.first(entropy);
+        Incarnation second = Incarnations.of(first).startedAgain(entropy).own();
 
-        for (Life life : List.of(first, first, second, first, second)) {
-            watch.hear("node2", life.toString(), null);
+        for (Incarnation incarnation : List.of(first, first, second, first, second)) {
+            watch.hear("node2", incarnation.toString(), null);
         }
 
         assertThat(heardOf).containsExactly("node2", "node2");
@@ -289,7 +289,7 @@ class IncarnationMonitorTest {
 
         watch.hear("node2", "?", "?");
 
-        assertThat(watch.lives().knownText("node2")).isNull();
+        assertThat(watch.incarnations().knownText("node2")).isNull();
         assertThat(behind).isEmpty();
         assertThat(answersReads()).as("one of two others never knew it").isTrue();
     }
@@ -386,7 +386,7 @@ class IncarnationMonitorTest {
 
     @Test
     void node_that_has_heard_from_others_before_it_was_restarted_is_acquainted() {
-        Lives known = earlier.heard("node2", Life.parse(OTHER)).startedAgain(entropy);
+        Incarnations known = earlier.heard("node2", Incarnation.parse(OTHER)).startedAgain(entropy);
         assertThat(watch(5, known, false).isAcquainted()).isTrue();
     }
 

@@ -3,7 +3,7 @@ package io.kvorum.replication.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
-import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
@@ -52,7 +52,7 @@ class RangeTransferTest {
 
     private final class Events implements TransferListener {
         @Override
-        public void behind(Life remembered) {
+        public void behind(Incarnation remembered) {
             events.add("behind " + remembered);
         }
 

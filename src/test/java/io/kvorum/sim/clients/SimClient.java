@@ -290,7 +290,7 @@ public final class SimClient {
     /** Calls a node; the answer is null when none will come. */
     public <A> void call(SimNode node, Question<A> question, Consumer<Future<A>> answered) {
         long began = cluster.time().nowNanos();
-        SimProcess life = node.process();
+        SimProcess incarnation = node.process();
         boolean[] ended = new boolean[1];
         Consumer<Future<A>> once = answer -> {
             if (!ended[0]) {
@@ -298,14 +298,14 @@ public final class SimClient {
                 answered.accept(answer);
             }
         };
-        if (life == null) {
+        if (incarnation == null) {
             Future<A> refused =
                     Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, node.id() + " is not there"));
             cluster.time().after(500_000, () -> once.accept(refused));
             return;
         }
         cluster.time().after((SimSettings.TIMEOUT_MILLIS + LATE_MILLIS) * 1_000_000, () -> {
-            if (!ended[0] && node.process() == life && !node.wasPausedSince(began)) {
+            if (!ended[0] && node.process() == incarnation && !node.wasPausedSince(began)) {
                 cluster.broken(new Violation(
                         Promise.REQUESTS_END, node.id() + " left " + question + " of " + name + " without an answer"));
             }

@@ -6,8 +6,8 @@ import io.kvorum.check.History;
 import io.kvorum.check.Registers;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.cluster.Life;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.peer.Wire;
@@ -338,14 +338,14 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     private boolean mayVouch(SimNode witness, String id) {
-        Lives lives = node(id).livesOnDisk();
-        Lives theirs = witness.livesOnDisk();
+        Incarnations incarnations = node(id).incarnationsOnDisk();
+        Incarnations theirs = witness.incarnationsOnDisk();
         String known = theirs == null ? null : theirs.knownText(id);
-        if (lives == null || known == null) {
+        if (incarnations == null || known == null) {
             return false;
         }
-        Lives next = lives.startedAgain(() -> 0);
-        return next.own().follows(Life.parse(known)) && !next.isBehind(Life.parse(known));
+        Incarnations next = incarnations.startedAgain(() -> 0);
+        return next.own().follows(Incarnation.parse(known)) && !next.isBehind(Incarnation.parse(known));
     }
 
     /** Somebody remembered more of the node than it does itself. */
@@ -435,7 +435,7 @@ public final class SimCluster implements SimWire.WireSpy {
     @Override
     public void arrived(String to, Wire.Call call) {
         log(() -> "  " + call.headers().get(InternalHeaders.NODE) + " > " + to + " " + call.path() + " life "
-                + call.headers().get(InternalHeaders.LIFE) + " knows "
+                + call.headers().get(InternalHeaders.INCARNATION) + " knows "
                 + call.headers().get(InternalHeaders.KNOWS) + " " + brief(call.body()));
         int size = call.body() == null ? 0 : call.body().length();
         time.trace(call.path(), to.hashCode() * 31L + size);
@@ -498,7 +498,7 @@ public final class SimCluster implements SimWire.WireSpy {
     @Override
     public void replied(String from, Wire.Call call, Wire.Reply reply) {
         log(() -> "  " + call.headers().get(InternalHeaders.NODE) + " < " + from + " " + call.path() + " life "
-                + reply.header(InternalHeaders.LIFE) + " knows " + reply.header(InternalHeaders.KNOWS) + " "
+                + reply.header(InternalHeaders.INCARNATION) + " knows " + reply.header(InternalHeaders.KNOWS) + " "
                 + reply.status() + " "
                 + brief(reply.body()));
         time.trace("reply", from.hashCode() * 31L + reply.status());

@@ -1,6 +1,6 @@
 package io.kvorum.sim.cluster;
 
-import io.kvorum.cluster.Life;
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.replication.transfer.TransferListener;
@@ -182,7 +182,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void behind(Life remembered) {
+    public void behind(Incarnation remembered) {
         saw("found to lack data");
         foundBehind.run();
     }

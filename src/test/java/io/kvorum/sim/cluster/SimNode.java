@@ -5,7 +5,7 @@ import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.settings.NodeOptions;
@@ -151,7 +151,7 @@ public final class SimNode {
         }
         loop = new SimLoop(cluster.time(), random, this::diskNanos, this::broken);
         build = allowed(nextBuild);
-        SimLoop life = loop;
+        SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::broken);
         bus.onQuestion(cluster::askedInside);
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
@@ -160,7 +160,7 @@ public final class SimNode {
                 cluster.coverage(),
                 cluster.time(),
                 cluster::log,
-                cause -> fatal(life, cause),
+                cause -> fatal(incarnation, cause),
                 () -> cluster.foundBehind(id));
         EngineType engine = ownMemory == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
         SimStoreThread storeThread =
@@ -170,7 +170,7 @@ public final class SimNode {
         disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);
         Tuning tuning = cluster.tuning();
         List<SimFront> fronts = IntStream.rangeClosed(1, tuning.frontLoops())
-                .mapToObj(number -> new SimFront(id, number, cluster, life, bus, random))
+                .mapToObj(number -> new SimFront(id, number, cluster, incarnation, bus, random))
                 .toList();
         process = new SimProcess(
                 tuning.configured(build.configured(config)),
@@ -195,7 +195,7 @@ public final class SimNode {
                         storeThread,
                         tuning,
                         cluster.settings().snapshotMillis())
-                .onComplete(up -> started(), failure -> startFailed(life, failure));
+                .onComplete(up -> started(), failure -> startFailed(incarnation, failure));
     }
 
     private void started() {
@@ -255,18 +255,18 @@ public final class SimNode {
         }
     }
 
-    private void fatal(SimLoop life, Throwable cause) {
+    private void fatal(SimLoop incarnation, Throwable cause) {
         cluster.log(() -> id + ": stops, " + cause);
-        life.later(() -> {
-            if (life == loop) {
+        incarnation.later(() -> {
+            if (incarnation == loop) {
                 kill();
                 restartSoon();
             }
         });
     }
 
-    private void startFailed(SimLoop life, Throwable failure) {
-        if (life != loop || life.hasExpired()) {
+    private void startFailed(SimLoop incarnation, Throwable failure) {
+        if (incarnation != loop || incarnation.hasExpired()) {
             return;
         }
         cluster.log(() -> id + ": does not start, " + failure);
@@ -302,14 +302,14 @@ public final class SimNode {
 
     /** Hands a call to the process. */
     void receive(Wire.Call call, Consumer<Wire.Reply> reply, Runnable reset) {
-        SimProcess life = process;
-        loop.run(() -> life.receive(life.answer(call), done -> reply.accept(done.result()), reset));
+        SimProcess incarnation = process;
+        loop.run(() -> incarnation.receive(incarnation.answer(call), done -> reply.accept(done.result()), reset));
     }
 
     /** Hands a client's request to the process. */
     public <A> void receive(Question<A> question, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
-        SimProcess life = process;
-        loop.run(() -> life.receive(life.request(question, timeoutMillis), answered, reset));
+        SimProcess incarnation = process;
+        loop.run(() -> incarnation.receive(incarnation.request(question, timeoutMillis), answered, reset));
     }
 
     /** What the node itself has of a key, null when it never heard of it. */
@@ -371,10 +371,10 @@ public final class SimNode {
         if (!isRunning()) {
             return;
         }
-        SimLoop life = loop;
+        SimLoop incarnation = loop;
         cluster.trace("stop", id);
         process.stop().onComplete(stopped -> {
-            if (life == loop && isRunning()) {
+            if (incarnation == loop && isRunning()) {
                 cluster.coverage().count(stopped.succeeded() ? "stopped cleanly" : "stopped with a failure");
                 crash(false);
                 if (wanted) {
@@ -453,10 +453,10 @@ public final class SimNode {
     }
 
     /** What the disk says of this node's life and the others'; null when it says nothing that can be read. */
-    Lives livesOnDisk() {
+    Incarnations incarnationsOnDisk() {
         byte[] line = disk.files().get("lives.json");
         try {
-            return line == null ? null : Lives.fromJson(line);
+            return line == null ? null : Incarnations.fromJson(line);
         } catch (MalformedRecordException torn) {
             return null;
         }

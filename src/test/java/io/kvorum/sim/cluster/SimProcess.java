@@ -114,7 +114,7 @@ public final class SimProcess {
                 view.readGate(),
                 view::topology,
                 view::layout,
-                view::lives,
+                view::incarnations,
                 view::levels,
                 () -> status);
     }

@@ -19,10 +19,15 @@ import java.util.stream.IntStream;
  *
  * @param faults the changes of members and machines that belong to the story
  * @param fullNode the number of a node with too little memory for its keys; -1 for none
- * @param keepsLives false if the operator removes {@code lives.json} from the copies
+ * @param keepsIncarnations false if the operator removes {@code lives.json} from the copies
  */
 public record Rollback(
-        Extent extent, SimSettings settings, List<Copy> copies, List<Fault> faults, int fullNode, boolean keepsLives) {
+        Extent extent,
+        SimSettings settings,
+        List<Copy> copies,
+        List<Fault> faults,
+        int fullNode,
+        boolean keepsIncarnations) {
     /** Long enough for a value to be written, copied, deleted and purged. */
     private static final int CALLS_PER_CLIENT = 120;
 
@@ -121,7 +126,7 @@ public record Rollback(
             SimNode node = cluster.nodes().get(copy.node());
             player.after(copy.atMillis(), () -> {
                 Map<String, byte[]> files = node.backup();
-                if (!keepsLives) {
+                if (!keepsIncarnations) {
                     files.remove("lives.json");
                 }
                 if (files.containsKey("cluster.json")) {
@@ -144,6 +149,6 @@ public record Rollback(
     /** With {@code lives.json}, or beside other old disks, a node may not notice that it lacks the last few writes. */
     private void putBack(SimCluster cluster, SimNode node, Map<String, byte[]> files) {
         cluster.coverage().count("rollback of " + extent);
-        node.restore(files, keepsLives || copies.size() > 1);
+        node.restore(files, keepsIncarnations || copies.size() > 1);
     }
 }

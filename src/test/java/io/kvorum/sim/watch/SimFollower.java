@@ -166,7 +166,7 @@ public final class SimFollower {
     /** One connection. */
     private final class Stream {
         private final SimNode node;
-        private final SimProcess life;
+        private final SimProcess incarnation;
         private final long cameNanos = now();
         private boolean resumes = id != null;
         private long number;
@@ -175,7 +175,7 @@ public final class SimFollower {
 
         Stream(SimNode node) {
             this.node = node;
-            this.life = node.process();
+            this.incarnation = node.process();
         }
 
         void open() {
@@ -193,7 +193,7 @@ public final class SimFollower {
         }
 
         void close() {
-            if (number != 0 && node.process() == life) {
+            if (number != 0 && node.process() == incarnation) {
                 node.receive(new Unfollow(number), TIMEOUT_MILLIS, done -> {}, () -> {});
             }
         }
@@ -207,7 +207,7 @@ public final class SimFollower {
         }
 
         private <A> void ask(Question<A> question, Consumer<A> answered) {
-            if (node.process() != life) {
+            if (node.process() != incarnation) {
                 end();
                 return;
             }
@@ -239,7 +239,7 @@ public final class SimFollower {
 
         private void requireNoSilence() {
             boolean isExcused =
-                    stream != this || isPaused || node.process() != life || node.wasPausedSince(signalledNanos);
+                    stream != this || isPaused || node.process() != incarnation || node.wasPausedSince(signalledNanos);
             if (!isExcused && now() - signalledNanos > SILENCE_NANOS) {
                 cluster.broken(new Violation(
                         Promise.NEVER_SILENT,

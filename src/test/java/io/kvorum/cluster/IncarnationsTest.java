@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LivesTest {
+class IncarnationsTest {
     private final SeededEntropy entropy = new SeededEntropy(1);
-    private final Lives first = Lives.of(Life.first(entropy));
+    private final Incarnations first = Incarnations.of(Incarnation.first(entropy));
 
     @Test
     void node_is_not_behind_a_start_that_it_remembers() {
-        Lives third = first.startedAgain(entropy).startedAgain(entropy);
+        Incarnations third = first.startedAgain(entropy).startedAgain(entropy);
 
         assertThat(third.isBehind(first.own())).isFalse();
         assertThat(third.isBehind(third.own())).isFalse();
@@ -25,7 +25,7 @@ class LivesTest {
 
     @Test
     void node_with_a_new_disk_is_behind_whatever_others_remember() {
-        Lives wiped = Lives.of(Life.first(entropy));
+        Incarnations wiped = Incarnations.of(Incarnation.first(entropy));
 
         assertThat(wiped.isBehind(first.own())).isTrue();
         assertThat(wiped.isBehind(first.startedAgain(entropy).own())).isTrue();
@@ -33,8 +33,8 @@ class LivesTest {
 
     @Test
     void node_that_was_rolled_back_is_behind_even_when_it_has_started_as_often() {
-        Lives lost = first.startedAgain(entropy);
-        Lives restored = first.startedAgain(entropy);
+        Incarnations lost = first.startedAgain(entropy);
+        Incarnations restored = first.startedAgain(entropy);
 
         assertThat(restored.isBehind(lost.own())).isTrue();
         assertThat(restored.startedAgain(entropy).isBehind(lost.own())).isTrue();
@@ -42,8 +42,8 @@ class LivesTest {
 
     @Test
     void renewed_life_is_behind_nobody_and_follows_all_before() {
-        Lives lost = first.startedAgain(entropy).startedAgain(entropy);
-        Lives renewed = Lives.of(Life.first(entropy)).renewed(lost.own(), entropy);
+        Incarnations lost = first.startedAgain(entropy).startedAgain(entropy);
+        Incarnations renewed = Incarnations.of(Incarnation.first(entropy)).renewed(lost.own(), entropy);
 
         assertThat(renewed.isBehind(lost.own())).isFalse();
         assertThat(renewed.own().follows(lost.own())).isTrue();
@@ -52,20 +52,20 @@ class LivesTest {
 
     @Test
     void start_longer_ago_than_is_remembered_is_believed() {
-        Lives lives = first;
+        Incarnations incarnations = first;
         for (int i = 0; i < 100; i++) {
-            lives = lives.startedAgain(entropy);
+            incarnations = incarnations.startedAgain(entropy);
         }
-        assertThat(lives.isBehind(first.own())).isFalse();
-        assertThat(lives.toJson().length).isLessThan(4_096);
+        assertThat(incarnations.isBehind(first.own())).isFalse();
+        assertThat(incarnations.toJson().length).isLessThan(4_096);
     }
 
     @Test
     void later_life_of_another_node_is_kept_and_an_older_one_is_not() {
-        Life early = Life.first(entropy);
-        Life late = early.startedAgain(entropy);
+        Incarnation early = Incarnation.first(entropy);
+        Incarnation late = early.startedAgain(entropy);
 
-        Lives heard = first.heard("node2", late).heard("node2", early);
+        Incarnations heard = first.heard("node2", late).heard("node2", early);
 
         assertThat(heard.knownText("node2")).isEqualTo(late.toString());
         assertThat(heard.knownText("node3")).isNull();
@@ -76,21 +76,24 @@ class LivesTest {
 
     @Test
     void json_is_read_back_as_it_was() throws MalformedRecordException {
-        Lives lives =
-                first.startedAgain(entropy).heard("node2", Life.first(entropy)).heard("ünïx", Life.first(entropy));
+        Incarnations incarnations = first.startedAgain(entropy)
+                .heard("node2", Incarnation.first(entropy))
+                .heard("ünïx", Incarnation.first(entropy));
 
-        assertThat(Lives.fromJson(lives.toJson())).isEqualTo(lives).hasSameHashCodeAs(lives);
+        assertThat(Incarnations.fromJson(incarnations.toJson()))
+                .isEqualTo(incarnations)
+                .hasSameHashCodeAs(incarnations);
     }
 
     @Test
     void damaged_json_is_refused_wherever_a_byte_is_wrong() {
-        byte[] line = first.heard("node2", Life.first(entropy)).toJson();
+        byte[] line = first.heard("node2", Incarnation.first(entropy)).toJson();
         for (int i = 0; i < line.length; i++) {
             byte[] damaged = line.clone();
             damaged[i] ^= 1;
-            assertThatThrownBy(() -> Lives.fromJson(damaged)).isInstanceOf(MalformedRecordException.class);
+            assertThatThrownBy(() -> Incarnations.fromJson(damaged)).isInstanceOf(MalformedRecordException.class);
         }
-        assertThatThrownBy(() -> Lives.fromJson("{}".getBytes(StandardCharsets.UTF_8)))
+        assertThatThrownBy(() -> Incarnations.fromJson("{}".getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(MalformedRecordException.class);
     }
 
@@ -108,21 +111,21 @@ class LivesTest {
                 "1-1-5f0c2a9be1d34c77-1"
             })
     void text_that_is_no_life_is_refused(String text) {
-        assertThatThrownBy(() -> Life.parse(text))
+        assertThatThrownBy(() -> Incarnation.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("expected a restart id such as");
     }
 
     @Test
     void text_of_a_life_is_read_back() {
-        assertThat(Life.parse(first.ownText())).isEqualTo(first.own());
+        assertThat(Incarnation.parse(first.ownText())).isEqualTo(first.own());
     }
 
     @Test
     void files_from_before_an_advance_are_behind_however_often_they_start_or_advance() throws Exception {
-        Lives advanced = first.advanced().advanced();
-        Lives copy = first.advanced();
-        Lives intact = advanced;
+        Incarnations advanced = first.advanced().advanced();
+        Incarnations copy = first.advanced();
+        Incarnations intact = advanced;
         for (int i = 0; i < 3; i++) {
             copy = copy.startedAgain(entropy).advanced();
             intact = intact.startedAgain(entropy).advanced();
@@ -131,7 +134,7 @@ class LivesTest {
             assertThat(intact.isBehind(advanced.own())).isFalse();
             assertThat(intact.isBehind(first.own())).isFalse();
         }
-        assertThat(Lives.fromJson(copy.withQuarantine(true).toJson()))
+        assertThat(Incarnations.fromJson(copy.withQuarantine(true).toJson()))
                 .isEqualTo(copy.withQuarantine(true))
                 .isNotEqualTo(copy);
     }

@@ -1,13 +1,13 @@
 package io.kvorum.testing;
 
-import io.kvorum.cluster.Lives;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.vertx.core.Future;
 
 /** Keeps no lives and shows them to nobody, for tests that ask for none. */
-public final class ForgottenLives implements IncarnationMonitor.Store {
+public final class ForgottenIncarnations implements IncarnationMonitor.Store {
     @Override
-    public Future<Void> save(Lives lives) {
+    public Future<Void> save(Incarnations incarnations) {
         return Future.succeededFuture();
     }
 
@@ -17,7 +17,7 @@ public final class ForgottenLives implements IncarnationMonitor.Store {
     }
 
     @Override
-    public void publish(Lives lives) {}
+    public void publish(Incarnations incarnations) {}
 
     @Override
     public void heardOfStart(String node) {}

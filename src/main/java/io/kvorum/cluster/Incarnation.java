@@ -12,10 +12,10 @@ import io.kvorum.version.WholeNumber;
  * @param starts grows with each start in this generation, and every few seconds while the node writes; at least 1
  * @param mark sixteen hex digits that no two starts share
  */
-public record Life(long generation, long starts, String mark) {
+public record Incarnation(long generation, long starts, String mark) {
     private static final int MARK_DIGITS = 16;
 
-    public Life {
+    public Incarnation {
         boolean hex = mark.length() == MARK_DIGITS
                 && mark.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
         if (generation < 1 || starts < 1 || !hex) {
@@ -24,8 +24,8 @@ public record Life(long generation, long starts, String mark) {
     }
 
     /** The first start with an empty data directory. */
-    public static Life first(Entropy entropy) {
-        return new Life(1, 1, freshMark(entropy));
+    public static Incarnation first(Entropy entropy) {
+        return new Incarnation(1, 1, freshMark(entropy));
     }
 
     private static String freshMark(Entropy entropy) {
@@ -34,27 +34,27 @@ public record Life(long generation, long starts, String mark) {
     }
 
     /** The next start with the same data. */
-    Life startedAgain(Entropy entropy) {
-        return new Life(generation, starts + 1, freshMark(entropy));
+    Incarnation startedAgain(Entropy entropy) {
+        return new Incarnation(generation, starts + 1, freshMark(entropy));
     }
 
     /** The same start after further writes. */
-    Life advanced() {
-        return new Life(generation, starts + 1, mark);
+    Incarnation advanced() {
+        return new Incarnation(generation, starts + 1, mark);
     }
 
     /** Whether the two differ at most in how far they have advanced. */
-    public boolean isSameStart(Life other) {
+    public boolean isSameStart(Incarnation other) {
         return generation == other.generation && mark.equals(other.mark);
     }
 
     /** The life that begins when the node learns that it lost data, from others that know of a later one. */
-    Life renewedAfter(Life known, Entropy entropy) {
-        return new Life(Math.max(generation, known.generation) + 1, 1, freshMark(entropy));
+    Incarnation renewedAfter(Incarnation known, Entropy entropy) {
+        return new Incarnation(Math.max(generation, known.generation) + 1, 1, freshMark(entropy));
     }
 
     /** Whether this one came later than the other. */
-    public boolean follows(Life known) {
+    public boolean follows(Incarnation known) {
         return generation > known.generation || (generation == known.generation && starts > known.starts);
     }
 
@@ -63,14 +63,14 @@ public record Life(long generation, long starts, String mark) {
      *
      * @throws IllegalArgumentException when the text is not of that form
      */
-    public static Life parse(String text) {
+    public static Incarnation parse(String text) {
         String[] parts = text.split("-", -1);
         long generation = WholeNumber.parse(parts[0]);
         long starts = parts.length == 3 ? WholeNumber.parse(parts[1]) : -1;
         if (generation < 1 || starts < 1) {
             throw malformed(text);
         }
-        return new Life(generation, starts, parts[2]);
+        return new Incarnation(generation, starts, parts[2]);
     }
 
     private static IllegalArgumentException malformed(String text) {

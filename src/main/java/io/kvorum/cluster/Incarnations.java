@@ -21,22 +21,23 @@ import java.util.TreeMap;
  *
  * <p>Immutable; callable from any thread.
  */
-public final class Lives {
+public final class Incarnations {
     /** So many earlier starts are remembered. When another node names an older one, it is believed. */
     private static final int PAST = 64;
 
     private static final String QUARANTINED = "quarantined";
 
-    private final Life own;
+    private final Incarnation own;
     private final String ownText;
     /** The starts of this generation before the present one, each as far as it advanced, latest first. */
-    private final List<Life> past;
+    private final List<Incarnation> past;
 
     private final SortedMap<String, String> known;
 
     private final boolean quarantined;
 
-    private Lives(Life own, List<Life> past, SortedMap<String, String> known, boolean quarantined) {
+    private Incarnations(
+            Incarnation own, List<Incarnation> past, SortedMap<String, String> known, boolean quarantined) {
         this.quarantined = quarantined;
         this.own = own;
         this.past = List.copyOf(past);
@@ -45,11 +46,11 @@ public final class Lives {
     }
 
     /** A node that knows of nobody else. */
-    public static Lives of(Life own) {
-        return new Lives(own, List.of(), new TreeMap<>(), false);
+    public static Incarnations of(Incarnation own) {
+        return new Incarnations(own, List.of(), new TreeMap<>(), false);
     }
 
-    public Life own() {
+    public Incarnation own() {
         return own;
     }
 
@@ -74,21 +75,21 @@ public final class Lives {
     }
 
     /** The next start with the same data. */
-    public Lives startedAgain(Entropy entropy) {
-        List<Life> before = new ArrayList<>(past.size() + 1);
+    public Incarnations startedAgain(Entropy entropy) {
+        List<Incarnation> before = new ArrayList<>(past.size() + 1);
         before.add(own);
         before.addAll(past.subList(0, Math.min(past.size(), PAST - 1)));
-        return new Lives(own.startedAgain(entropy), before, known, quarantined);
+        return new Incarnations(own.startedAgain(entropy), before, known, quarantined);
     }
 
     /** What follows when another node remembers {@code remembered} of this one, and so knows that it lost data. */
-    public Lives renewed(Life remembered, Entropy entropy) {
-        return new Lives(own.renewedAfter(remembered, entropy), List.of(), known, quarantined);
+    public Incarnations renewed(Incarnation remembered, Entropy entropy) {
+        return new Incarnations(own.renewedAfter(remembered, entropy), List.of(), known, quarantined);
     }
 
     /** The same start after further writes. A copy of the files from before is then {@linkplain #isBehind behind}. */
-    public Lives advanced() {
-        return new Lives(own.advanced(), past, known, quarantined);
+    public Incarnations advanced() {
+        return new Incarnations(own.advanced(), past, known, quarantined);
     }
 
     /** Whether the records come from old files, and have yet to be checked for values that the others have purged. */
@@ -96,20 +97,20 @@ public final class Lives {
         return quarantined;
     }
 
-    public Lives withQuarantine(boolean on) {
-        return new Lives(own, past, known, on);
+    public Incarnations withQuarantine(boolean on) {
+        return new Incarnations(own, past, known, on);
     }
 
     /** Whether another node remembers a start or writes of this one that this one does not: its data are not all it once had. */
-    public boolean isBehind(Life remembered) {
+    public boolean isBehind(Incarnation remembered) {
         if (remembered.generation() != own.generation()) {
             return remembered.generation() > own.generation();
         }
         if (remembered.starts() >= own.starts()) {
             return !remembered.equals(own);
         }
-        Life atThatCount = own;
-        for (Life earlier : past) {
+        Incarnation atThatCount = own;
+        for (Incarnation earlier : past) {
             if (earlier.starts() < remembered.starts()) {
                 return !atThatCount.isSameStart(remembered);
             }
@@ -120,24 +121,24 @@ public final class Lives {
     }
 
     /** The same with what another node tells of itself, unless that is older than what is known. */
-    public Lives heard(String node, Life life) {
+    public Incarnations heard(String node, Incarnation incarnation) {
         String before = known.get(node);
-        if (before != null && !life.follows(Life.parse(before))) {
+        if (before != null && !incarnation.follows(Incarnation.parse(before))) {
             return this;
         }
         SortedMap<String, String> more = new TreeMap<>(known);
-        more.put(node, life.toString());
-        return new Lives(own, past, more, quarantined);
+        more.put(node, incarnation.toString());
+        return new Incarnations(own, past, more, quarantined);
     }
 
     /**
      * Whether a call tells nothing new: cheap, for it is asked with every call.
      *
-     * @param life what the other node says of itself, null when nothing
+     * @param incarnation what the other node says of itself, null when nothing
      * @param knows what it knows of this one, null when nothing
      */
-    public boolean agree(String node, String life, String knows) {
-        return life != null && life.equals(known.get(node)) && ownText.equals(knows);
+    public boolean agree(String node, String incarnation, String knows) {
+        return incarnation != null && incarnation.equals(known.get(node)) && ownText.equals(knows);
     }
 
     /** One line of JSON without its newline, closed by a checksum. */
@@ -148,7 +149,7 @@ public final class Lives {
             }
             json.writeStringField("own", ownText);
             json.writeArrayFieldStart("past");
-            for (Life earlier : past) {
+            for (Incarnation earlier : past) {
                 json.writeString(earlier.toString());
             }
             json.writeEndArray();
@@ -165,7 +166,7 @@ public final class Lives {
      *
      * @throws MalformedRecordException when the checksum fails or the content is something else
      */
-    public static Lives fromJson(byte[] line) throws MalformedRecordException {
+    public static Incarnations fromJson(byte[] line) throws MalformedRecordException {
         return StrictJson.readSealed(line, "restart history", json -> {
             boolean quarantined = QUARANTINED.equals(json.nextFieldName());
             if (quarantined) {
@@ -176,13 +177,13 @@ public final class Lives {
                 throw new IllegalArgumentException("the field \"own\" is missing");
             }
             StrictJson.expect(json.nextToken(), JsonToken.VALUE_STRING);
-            Life own = Life.parse(json.getText());
+            Incarnation own = Incarnation.parse(json.getText());
             StrictJson.field(json, "past");
             StrictJson.expect(json.nextToken(), JsonToken.START_ARRAY);
-            List<Life> past = new ArrayList<>();
+            List<Incarnation> past = new ArrayList<>();
             while (json.nextToken() != JsonToken.END_ARRAY) {
                 StrictJson.expect(json.currentToken(), JsonToken.VALUE_STRING);
-                past.add(Life.parse(json.getText()));
+                past.add(Incarnation.parse(json.getText()));
             }
             StrictJson.field(json, "known");
             StrictJson.expect(json.nextToken(), JsonToken.START_OBJECT);
@@ -190,16 +191,16 @@ public final class Lives {
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String node = json.currentName();
                 StrictJson.expect(json.nextToken(), JsonToken.VALUE_STRING);
-                known.put(node, Life.parse(json.getText()).toString());
+                known.put(node, Incarnation.parse(json.getText()).toString());
             }
             StrictJson.end(json);
-            return new Lives(own, past, known, quarantined);
+            return new Incarnations(own, past, known, quarantined);
         });
     }
 
     @Override
     public boolean equals(Object o) {
-        return o instanceof Lives other
+        return o instanceof Incarnations other
                 && own.equals(other.own)
                 && past.equals(other.past)
                 && known.equals(other.known)
