@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param hasMemberList whether a sound member list is on disk
  */
 public record DataLossCheck(
-        String self, Arrival.Start start, Incarnations incarnations, boolean isEmpty, boolean hasMemberList) {
+        String self, BootstrapDecision.Start start, Incarnations incarnations, boolean isEmpty, boolean hasMemberList) {
     /**
      * The list by which a node holds all its key ranges when its disk names none. At the first start a founder holds all that the first
      * topology gives it, and whoever comes to a cluster only what it would hold alone. A list that was there once and is not any more

@@ -11,7 +11,7 @@ import java.util.List;
  * @param quorum N, W and R until a move changes them: those of the configuration, or fitted to the N of the cluster
  * @param incarnations the life of its data, this start included, and what it knows of the others'
  * @param levels the levels that it speaks and uses, and what it heard of the others'
- * @param foundingLevel see {@link Arrival.Start}
+ * @param foundingLevel see {@link BootstrapDecision.Start}
  * @param voter what it is as a voter; null when it is a new one
  * @param lostRecords whether recovery had to leave records out
  * @param alwaysAlone whether these data never heard of another node, which might have what they lost

@@ -85,7 +85,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                 .setPort(target.port())
                 .setURI(call.path())
                 .setTimeout(call.timeoutMillis());
-        return (Scout.PATHS.contains(call.path()) ? byWebClient(call, options) : byCoreClient(call, options))
+        return (SeedProbe.PATHS.contains(call.path()) ? byWebClient(call, options) : byCoreClient(call, options))
                 .recover(failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
     }
 

@@ -13,11 +13,11 @@ class DataLossCheckTest {
     private static final Incarnations ACQUAINTED = NEW.heard("node2", Incarnation.parse("1-1-00000000000000bb"));
 
     private static DataLossCheck withRecords(Topology topology, Incarnations incarnations) {
-        return new DataLossCheck("node1", new Arrival.Start(topology, topology), incarnations, false, true);
+        return new DataLossCheck("node1", new BootstrapDecision.Start(topology, topology), incarnations, false, true);
     }
 
     private static DataLossCheck onEmptyDisk(Topology topology, Topology held, Incarnations incarnations) {
-        return new DataLossCheck("node1", new Arrival.Start(topology, held), incarnations, true, false);
+        return new DataLossCheck("node1", new BootstrapDecision.Start(topology, held), incarnations, true, false);
     }
 
     @Test

@@ -16,22 +16,26 @@ final class MemberMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("founders-wait-for-all", "A new cluster stays at the first level until every member has run.")
-                    .in("cluster/Arrival.java", "founders, founders, foundingLevel(others)", "founders, founders")
+                    .in(
+                            "cluster/BootstrapDecision.java",
+                            "founders, founders, foundingLevel(others)",
+                            "founders, founders")
                     .caughtByTest(FOUNDING, START_TOGETHER),
             Mutant.of(
                             "lone-node-counts-as-founder",
                             "New nodes found a cluster with a peer that is about to start alone.")
-                    .in("peer/Scout.java", "if (foundsSmallerCluster(reply))", "if (false)")
+                    .in("peer/SeedProbe.java", "if (foundsSmallerCluster(reply))", "if (false)")
                     .caughtByTest(EMPTY_MAJORITY, "the founders of a random cluster all name each other"),
             Mutant.of(
                             "founded-beside-a-busy-peer",
                             "New nodes found a cluster without a peer that runs and does not answer.")
-                    .in("peer/Scout.java", "isAbsent ? State.NOBODY : State.UNKNOWN", "State.NOBODY")
+                    .in("peer/SeedProbe.java", "isAbsent ? State.NOBODY : State.UNKNOWN", "State.NOBODY")
                     .caughtByTest(EMPTY_MAJORITY, START_TOGETHER),
             Mutant.of("founded-above-a-founder", "A cluster starts at a level that one of its founders does not speak.")
-                    .in("cluster/Arrival.java", ".reduce(speaks, Math::min)", ".reduce(speaks, Math::max)")
+                    .in("cluster/BootstrapDecision.java", ".reduce(speaks, Math::min)", ".reduce(speaks, Math::max)")
                     .caughtByTest(
-                            "cluster.ArrivalTest", "a simulated founder is mostly heard before the level is used"),
+                            "cluster.BootstrapDecisionTest",
+                            "a simulated founder is mostly heard before the level is used"),
             Mutant.of(
                             "founded-above-a-latecomer",
                             "A founder goes on rising although a member has come that speaks less.")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.access.ClusterSecret;
 import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Sighting;
+import io.kvorum.cluster.ProbeResult;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.SignedCall;
 import io.kvorum.ring.Placement;
@@ -76,7 +76,7 @@ class SigningWireTest {
         assertThat(takes(true, said -> new Said(200, Map.of(), said.body()))).isFalse();
     }
 
-    private static Sighting.State sightingOf(Wire.Reply unsigned) {
+    private static ProbeResult.State probeResultOf(Wire.Reply unsigned) {
         Wire wire = new SigningWire(
                 call -> Future.succeededFuture(unsigned),
                 () -> SECRETS.get(0),
@@ -85,7 +85,7 @@ class SigningWireTest {
                 new SecureEntropy());
         PeerSettings settings =
                 new PeerSettings("node1", "localhost:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000);
-        return new Scout(wire, settings, "", new Applicant(true, 3, false, null), 3)
+        return new SeedProbe(wire, settings, "", new Applicant(true, 3, false, null), 3)
                 .look("localhost:2")
                 .result()
                 .state();
@@ -93,9 +93,9 @@ class SigningWireTest {
 
     @Test
     void discovery_finds_nobody_behind_a_proxy_but_waits_for_a_node_that_lacks_the_secret() {
-        assertThat(ProxyReply.all()).map(SigningWireTest::sightingOf).containsOnly(Sighting.State.NOBODY);
-        assertThat(sightingOf(new Said(204, Map.of(InternalHeaders.NODE, "node2"), null)))
-                .isEqualTo(Sighting.State.UNKNOWN);
+        assertThat(ProxyReply.all()).map(SigningWireTest::probeResultOf).containsOnly(ProbeResult.State.NOBODY);
+        assertThat(probeResultOf(new Said(204, Map.of(InternalHeaders.NODE, "node2"), null)))
+                .isEqualTo(ProbeResult.State.UNKNOWN);
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.kvorum.node.startup;
 
 import io.kvorum.bus.Question;
 import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Arrival;
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.Sighting;
+import io.kvorum.cluster.ProbeResult;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.Founders;
 import io.kvorum.config.KvorumConfig;
@@ -16,7 +16,7 @@ import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StoredState;
 import io.kvorum.peer.Introduction;
-import io.kvorum.peer.Scout;
+import io.kvorum.peer.SeedProbe;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster of a node that starts: looks around, does what {@link Arrival} says, and looks again until the node can
+ * Finds the cluster of a node that starts: looks around, does what {@link BootstrapDecision} says, and looks again until the node can
  * start or must not. Used on the coordinator's loop.
  */
 public final class Discovery {
@@ -53,14 +53,14 @@ public final class Discovery {
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 2_000;
 
-    private final Arrival arrival;
+    private final BootstrapDecision decision;
     private final Newcomer newcomer;
-    private final Scout scout;
+    private final SeedProbe seedProbe;
     private final Scheduler scheduler;
     private final Clock clock;
     private final Backoff backoff;
     private final long begunNanos;
-    private final Promise<Arrival.Start> found = Promise.promise();
+    private final Promise<BootstrapDecision.Start> found = Promise.promise();
     private final Promise<Void> unhurried = Promise.promise();
     private boolean stopped;
     private int rounds;
@@ -74,10 +74,16 @@ public final class Discovery {
     /** When the last look began that found too few nodes running. */
     private long fruitlessLookNanos;
 
-    Discovery(Arrival arrival, Newcomer newcomer, Scout scout, Scheduler scheduler, Clock clock, Entropy entropy) {
-        this.arrival = arrival;
+    Discovery(
+            BootstrapDecision decision,
+            Newcomer newcomer,
+            SeedProbe seedProbe,
+            Scheduler scheduler,
+            Clock clock,
+            Entropy entropy) {
+        this.decision = decision;
         this.newcomer = newcomer;
-        this.scout = scout;
+        this.seedProbe = seedProbe;
         this.scheduler = scheduler;
         this.clock = clock;
         this.backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, entropy);
@@ -92,7 +98,7 @@ public final class Discovery {
      */
     public static Discovery of(
             KvorumConfig config, StoredState stored, String address, NodeView view, CoordinatorService.Ports ports) {
-        Arrival arrival = new Arrival(
+        BootstrapDecision decision = new BootstrapDecision(
                 new Member(config.node().id(), address),
                 stored.incarnations().ownText(),
                 stored.levels().own().speaks(),
@@ -113,9 +119,9 @@ public final class Discovery {
                             config.cluster().vnodes()));
         }
         return new Discovery(
-                arrival,
-                new Newcomer(config, arrival.founders(), ports.clock()),
-                new Scout(
+                decision,
+                new Newcomer(config, decision.founders(), ports.clock()),
+                new SeedProbe(
                         ports.wire(),
                         NodeOptions.peers(config, address, config.placement()),
                         stored.levels().ownText(),
@@ -124,7 +130,7 @@ public final class Discovery {
                                 config.quorum().n(),
                                 config.quorum().isNGiven(),
                                 config.node().zone()),
-                        arrival.peers().size() + 1),
+                        decision.peers().size() + 1),
                 ports.scheduler(),
                 ports.clock(),
                 ports.entropy());
@@ -140,7 +146,7 @@ public final class Discovery {
      *
      * @return what to start with; fails when the node must not start
      */
-    public Future<Arrival.Start> run() {
+    public Future<BootstrapDecision.Start> run() {
         look();
         return found.future();
     }
@@ -169,15 +175,15 @@ public final class Discovery {
     }
 
     /** Others may name further addresses, so one look can lead to the next. */
-    private void look(Set<String> asked, List<Sighting> seen) {
-        Set<String> next = arrival.addresses(seen);
+    private void look(Set<String> asked, List<ProbeResult> seen) {
+        Set<String> next = decision.addresses(seen);
         next.removeAll(asked);
         if (next.isEmpty()) {
             decide(seen);
             return;
         }
         asked.addAll(next);
-        List<Future<Sighting>> looks = next.stream().map(scout::look).toList();
+        List<Future<ProbeResult>> looks = next.stream().map(seedProbe::look).toList();
         Future.all(looks)
                 .<Void>map(all -> {
                     looks.forEach(one -> seen.add(one.result()));
@@ -187,46 +193,48 @@ public final class Discovery {
                 .onFailure(found::tryFail);
     }
 
-    private void decide(List<Sighting> seen) {
+    private void decide(List<ProbeResult> seen) {
         if (stopped || found.future().isComplete()) {
             return;
         }
         rounds++;
-        Arrival.Step step = arrival.next(seen, millisSince(begunNanos) < patienceMillis(seen));
-        twinSeen &= step instanceof Arrival.Twin;
-        if (step instanceof Arrival.Start start) {
+        BootstrapDecision.Step step = decision.next(seen, millisSince(begunNanos) < patienceMillis(seen));
+        twinSeen &= step instanceof BootstrapDecision.Twin;
+        if (step instanceof BootstrapDecision.Start start) {
             found.tryComplete(start);
-        } else if (step instanceof Arrival.Ask ask) {
+        } else if (step instanceof BootstrapDecision.Ask ask) {
             ask(ask.address());
-        } else if (step instanceof Arrival.Refuse refuse) {
+        } else if (step instanceof BootstrapDecision.Refuse refuse) {
             found.tryFail(new KvorumException(FailureCode.MEMBER_CONFLICT, refuse.why()));
-        } else if (step instanceof Arrival.Twin twin) {
+        } else if (step instanceof BootstrapDecision.Twin twin) {
             awaitEnd(twin.address());
-        } else if (step instanceof Arrival.Wait wait) {
+        } else if (step instanceof BootstrapDecision.Wait wait) {
             await(wait);
         }
     }
 
-    private static long patienceMillis(List<Sighting> seen) {
-        return seen.stream().anyMatch(one -> one.state() == Sighting.State.UNREACHABLE)
+    private static long patienceMillis(List<ProbeResult> seen) {
+        return seen.stream().anyMatch(one -> one.state() == ProbeResult.State.UNREACHABLE)
                 ? UNREACHABLE_PATIENCE_MILLIS
                 : PATIENCE_MILLIS;
     }
 
     private void ask(String address) {
         // It is a member at once, unless somebody let it go in this moment.
-        scout.askToJoin(address).onComplete(taken -> again(asked++ == 0 ? 0 : backoff.delayMillis(rounds)), failure -> {
-            if (Introduction.isRefusal(failure)) {
-                found.tryFail(failure);
-            } else {
-                report("Could not join the cluster; retrying. " + failure.getMessage(), true);
-                again(backoff.delayMillis(rounds));
-            }
-        });
+        seedProbe
+                .askToJoin(address)
+                .onComplete(taken -> again(asked++ == 0 ? 0 : backoff.delayMillis(rounds)), failure -> {
+                    if (Introduction.isRefusal(failure)) {
+                        found.tryFail(failure);
+                    } else {
+                        report("Could not join the cluster; retrying. " + failure.getMessage(), true);
+                        again(backoff.delayMillis(rounds));
+                    }
+                });
     }
 
     private void awaitEnd(String address) {
-        String id = arrival.self().id();
+        String id = decision.self().id();
         if (!twinSeen) {
             twinSeen = true;
             twinNanos = clock.nanoTime();
@@ -247,19 +255,19 @@ public final class Discovery {
         again(FIRST_RETRY_MILLIS);
     }
 
-    private void await(Arrival.Wait wait) {
+    private void await(BootstrapDecision.Wait wait) {
         if (wait.mayTakeLong()) {
             fruitlessLookNanos = lookNanos;
             unhurried.tryComplete();
         }
-        String peers = arrival.needsAllFounders() ? "all nodes" : "the other nodes";
+        String peers = decision.needsAllFounders() ? "all nodes" : "the other nodes";
         report(
-                (arrival.join() == null
+                (decision.join() == null
                                 ? "Cannot join or form a cluster yet; waiting for " + peers + " in cluster.peers. "
                                 : "Waiting to join the cluster. ")
                         + wait.why(),
                 !wait.mayTakeLong());
-        again(arrival.join() == null ? FOUNDERS_LOOK_MILLIS : backoff.delayMillis(rounds));
+        again(decision.join() == null ? FOUNDERS_LOOK_MILLIS : backoff.delayMillis(rounds));
     }
 
     /** @param often whether somebody waits for the node; founders may wait for days */

@@ -1,6 +1,6 @@
 package io.kvorum.node.state;
 
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -26,7 +26,8 @@ public final class StartingFiles {
      *
      * @throws StorageException when a list on disk is damaged, or the keys were spread by other settings
      */
-    public static StartingState read(StoredState stored, Arrival.Start start, KvorumConfig config) throws IOException {
+    public static StartingState read(StoredState stored, BootstrapDecision.Start start, KvorumConfig config)
+            throws IOException {
         StateDirectory directory = stored.directory();
         String id = config.node().id();
         boolean leavesOwnCluster = stored.topology() != null
@@ -90,7 +91,8 @@ public final class StartingFiles {
     }
 
     /** The N that the node goes by until a move changes it. */
-    private static int n(KvorumConfig config, Arrival.Start start, Placement beforeOrNull, boolean mayChange) {
+    private static int n(
+            KvorumConfig config, BootstrapDecision.Start start, Placement beforeOrNull, boolean mayChange) {
         Topology topology = start.topology();
         if (topology.layout().quorum() != null) {
             // It is of no use any more, but for the voter lists on disk.

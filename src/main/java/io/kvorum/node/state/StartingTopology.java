@@ -1,6 +1,6 @@
 package io.kvorum.node.state;
 
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.ClusterConfig;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The member list that a node has on disk, with the addresses that the configuration gives. Members may have come and gone since
- * that was written, so it brings nobody in: a new node comes by itself (see {@link Arrival}).
+ * that was written, so it brings nobody in: a new node comes by itself (see {@link BootstrapDecision}).
  */
 final class StartingTopology {
     private static final Logger LOG = LoggerFactory.getLogger(StartingTopology.class);

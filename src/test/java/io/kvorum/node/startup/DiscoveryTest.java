@@ -3,13 +3,13 @@ package io.kvorum.node.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.PeerSettings;
-import io.kvorum.peer.Scout;
+import io.kvorum.peer.SeedProbe;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.request.ProblemJson;
@@ -65,13 +65,13 @@ class DiscoveryTest {
                 .apply(call);
     }
 
-    private Discovery discovery(Arrival arrival) {
+    private Discovery discovery(BootstrapDecision arrival) {
         PeerSettings settings =
                 new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 10, 10_000);
         return new Discovery(
                 arrival,
                 new Newcomer(Configs.of("node.id=node2"), arrival.founders(), time.clock()),
-                new Scout(
+                new SeedProbe(
                         this::answer,
                         settings,
                         "build=2,speaks=2,requires=1,uses=1",
@@ -84,7 +84,8 @@ class DiscoveryTest {
 
     @Test
     void a_join_that_was_not_answered_in_time_is_asked_for_again_until_the_list_names_the_node() {
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
+        Future<BootstrapDecision.Start> start = discovery(
+                        new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
                 .run();
         time.advance(60_000);
         assertThat(start.isComplete()).isFalse();
@@ -99,7 +100,7 @@ class DiscoveryTest {
             return Future.failedFuture(new TimeoutException("no answer"));
         });
         assertThat(time.runUntil(start::isComplete, 10_000)).isTrue();
-        assertThat(start.result()).isEqualTo(new Arrival.Start(grown, Topology.initial(List.of(SELF))));
+        assertThat(start.result()).isEqualTo(new BootstrapDecision.Start(grown, Topology.initial(List.of(SELF))));
     }
 
     @Test
@@ -108,7 +109,8 @@ class DiscoveryTest {
         world.put(NODE1.address(), call -> member(NODE1.id(), INCARNATION, both));
         world.put("x:1", call -> member(SELF.id(), "1-7-00000000000000cc", both));
 
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1), null))
+        Future<BootstrapDecision.Start> start = discovery(
+                        new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(NODE1), null))
                 .run();
 
         time.advance(1_000);
@@ -127,8 +129,8 @@ class DiscoveryTest {
 
     @Test
     void whoever_waits_for_a_start_hears_that_it_was_stopped() {
-        Discovery discovery = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()));
-        Future<Arrival.Start> start = discovery.run();
+        Discovery discovery = discovery(new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(), NODE1.address()));
+        Future<BootstrapDecision.Start> start = discovery.run();
         discovery.stop();
         assertThat(start.failed()).isTrue();
         time.advance(10_000);
@@ -138,7 +140,7 @@ class DiscoveryTest {
     @Test
     void a_founder_that_waits_logs_again_when_its_reason_changes() {
         try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
-            discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1), null))
+            discovery(new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(NODE1), null))
                     .run();
             time.advance(60_000);
             assertThat(log.all()).hasSize(1);
@@ -151,21 +153,21 @@ class DiscoveryTest {
     }
 
     /** Node3 is new too, so the two are a majority without node1. */
-    private Future<Arrival.Start> foundWhileNode1Gives(Future<Wire.Reply> reply) {
+    private Future<BootstrapDecision.Start> foundWhileNode1Gives(Future<Wire.Reply> reply) {
         Member node3 = new Member("node3", "c:1");
         world.put(NODE1.address(), call -> reply);
         world.put(
                 node3.address(),
                 call -> Future.succeededFuture(
                         new Reply(204, Map.of(InternalHeaders.NODE, "node3", InternalHeaders.EPOCH, "0"), null)));
-        return discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(NODE1, node3), null))
+        return discovery(new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(NODE1, node3), null))
                 .run();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"UNAUTHENTICATED", "TLS_REQUIRED", "FOREIGN_CLUSTER"})
     void a_majority_founds_nothing_while_a_peer_refuses_it(FailureCode code) {
-        Future<Arrival.Start> start = foundWhileNode1Gives(Future.succeededFuture(new Reply(
+        Future<BootstrapDecision.Start> start = foundWhileNode1Gives(Future.succeededFuture(new Reply(
                 code.status(),
                 Map.of(InternalHeaders.NODE, "node1"),
                 Buffer.buffer(ProblemJson.encode(new KvorumException(code, "no"), null, false)))));
@@ -178,7 +180,7 @@ class DiscoveryTest {
     @ParameterizedTest
     @MethodSource("io.kvorum.testing.ProxyReply#all")
     void a_majority_founds_its_cluster_while_a_proxy_answers_for_a_peer(ProxyReply reply) {
-        Future<Arrival.Start> start = foundWhileNode1Gives(Future.succeededFuture(reply));
+        Future<BootstrapDecision.Start> start = foundWhileNode1Gives(Future.succeededFuture(reply));
         assertThat(time.runUntil(start::succeeded, 6_000)).isTrue();
     }
 
@@ -190,7 +192,8 @@ class DiscoveryTest {
                 call -> call.method().equals("GET")
                         ? member(NODE1.id(), INCARNATION, ONE)
                         : Future.succeededFuture(reply));
-        Future<Arrival.Start> start = discovery(new Arrival(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
+        Future<BootstrapDecision.Start> start = discovery(
+                        new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
                 .run();
         assertThat(time.runUntil(start::isComplete, 10_000)).isFalse();
 
@@ -200,7 +203,8 @@ class DiscoveryTest {
 
     @Test
     void a_majority_waits_half_a_minute_for_a_peer_whose_connections_time_out() {
-        Future<Arrival.Start> start = foundWhileNode1Gives(Future.failedFuture(new ConnectTimeoutException("late")));
+        Future<BootstrapDecision.Start> start =
+                foundWhileNode1Gives(Future.failedFuture(new ConnectTimeoutException("late")));
         time.advance(29_000);
         assertThat(start.isComplete()).isFalse();
         assertThat(time.runUntil(start::succeeded, 2_000)).isTrue();

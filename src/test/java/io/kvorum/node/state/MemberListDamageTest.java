@@ -3,7 +3,7 @@ package io.kvorum.node.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
@@ -44,7 +44,7 @@ class MemberListDamageTest {
                 new StoredState(files, stored, null, Incarnations.of(Incarnation.first(() -> 7)), null, false, false);
         return new Lists(
                 starting,
-                StartingFiles.read(state, new Arrival.Start(starting, starting), CONFIG)
+                StartingFiles.read(state, new BootstrapDecision.Start(starting, starting), CONFIG)
                         .settled());
     }
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.AcceptorState;
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.StartingState;
@@ -51,7 +51,7 @@ class StartingFilesTest {
                         .toArray(String[]::new));
         StoredState state = new StoredState(
                 directory, stored, VOTER, Incarnations.of(Incarnation.first(() -> 1)), null, isEmpty, false);
-        return StartingFiles.read(state, new Arrival.Start(topology, topology, 1, toldN), config);
+        return StartingFiles.read(state, new BootstrapDecision.Start(topology, topology, 1, toldN), config);
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.Question;
 import io.kvorum.bus.StatusMessages;
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.cluster.Arrival;
+import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.NodeHealth;
@@ -198,7 +198,7 @@ public final class SimProcess {
         return ready.future();
     }
 
-    private Future<Void> begin(Arrival.Start start) {
+    private Future<Void> begin(BootstrapDecision.Start start) {
         Promise<StartingState> read = Promise.promise();
         loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
         return read.future().compose(starting -> {

@@ -1,6 +1,6 @@
 package io.kvorum.cluster;
 
-import io.kvorum.cluster.Sighting.State;
+import io.kvorum.cluster.ProbeResult.State;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.version.Level;
 import java.util.Collection;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param join address of a member that is asked to take this node in, null for none
  * @param needsAllFounders whether more than half of the configured nodes are too few to found a cluster
  */
-public record Arrival(
+public record BootstrapDecision(
         Member self,
         String incarnation,
         int speaks,
@@ -35,7 +35,8 @@ public record Arrival(
         String join,
         boolean needsAllFounders) {
     /** Of a node that founds a cluster with more than half of the configured nodes. */
-    public Arrival(Member self, String incarnation, int speaks, Topology stored, List<Member> peers, String join) {
+    public BootstrapDecision(
+            Member self, String incarnation, int speaks, Topology stored, List<Member> peers, String join) {
         this(self, incarnation, speaks, stored, peers, join, false);
     }
 
@@ -80,7 +81,7 @@ public record Arrival(
     public record Wait(String why, boolean mayTakeLong) implements Step {}
 
     /** Where to look; more once others have told where they know this node. Empty when it knows of nobody else. */
-    public Set<String> addresses(Collection<Sighting> seen) {
+    public Set<String> addresses(Collection<ProbeResult> seen) {
         Set<String> others = new LinkedHashSet<>();
         if (join != null) {
             others.add(join);
@@ -98,7 +99,7 @@ public record Arrival(
                     .flatMap(list ->
                             list.nodes().stream().filter(node -> node.id().equals(self.id())))
                     .forEach(known -> others.add(known.address()));
-            if (seen.stream().noneMatch(Arrival::isMember)) {
+            if (seen.stream().noneMatch(BootstrapDecision::isMember)) {
                 // Whoever has left knows who stayed.
                 lists(seen).flatMap(list -> list.members().stream()).forEach(member -> others.add(member.address()));
             }
@@ -112,13 +113,13 @@ public record Arrival(
      * @param seen what was found at all of {@link #addresses}
      * @param patient whether others that are switched on at the same time may still need a moment
      */
-    public Step next(Collection<Sighting> seen, boolean patient) {
-        for (Sighting one : seen) {
+    public Step next(Collection<ProbeResult> seen, boolean patient) {
+        for (ProbeResult one : seen) {
             if (self.id().equals(one.node()) && one.state() != State.FOREIGN && isTwin(one)) {
                 return new Twin(one.address());
             }
         }
-        List<Sighting> others =
+        List<ProbeResult> others =
                 seen.stream().filter(one -> !self.id().equals(one.node())).toList();
         Topology list = lists(others).reduce(Topology::merge).orElse(null);
         boolean belongs = stored != null
@@ -151,7 +152,7 @@ public record Arrival(
     }
 
     /** Of two that start at the same moment one may go on. */
-    private boolean isTwin(Sighting namesake) {
+    private boolean isTwin(ProbeResult namesake) {
         if (incarnation.equals(namesake.incarnation())) {
             return false;
         }
@@ -159,8 +160,8 @@ public record Arrival(
         return !both || incarnation.compareTo(namesake.incarnation()) > 0;
     }
 
-    private static Stream<Topology> lists(Collection<Sighting> seen) {
-        return seen.stream().filter(one -> one.state() == State.MEMBER).map(Sighting::topology);
+    private static Stream<Topology> lists(Collection<ProbeResult> seen) {
+        return seen.stream().filter(one -> one.state() == State.MEMBER).map(ProbeResult::topology);
     }
 
     private boolean belongsTo(Topology list) {
@@ -168,7 +169,7 @@ public record Arrival(
     }
 
     /** There is a cluster, and this node holds nothing of it for sure. */
-    private Step enter(Topology list, List<Sighting> others) {
+    private Step enter(Topology list, List<ProbeResult> others) {
         if (stored != null
                 && stored.layout().version() > 0
                 && list.lastKnown(self.id()).isEmpty()) {
@@ -179,7 +180,7 @@ public record Arrival(
         // The list of a node that has run alone names it as a member, which it would be at once, and without its keys.
         boolean startsOver = stored == null || (stored.hasOnly(self.id()) && list.hasApplied(self.id()));
         Topology known = startsOver ? list : stored.merge(list);
-        int n = others.stream().mapToInt(Sighting::n).max().orElse(0);
+        int n = others.stream().mapToInt(ProbeResult::n).max().orElse(0);
         if (belongsTo(list) && belongsTo(known)) {
             return new Start(known.move(self), Topology.initial(List.of(self)), Level.RELEASED.number(), n);
         }
@@ -188,18 +189,18 @@ public record Arrival(
             return new Start(known, known, Level.RELEASED.number(), n);
         }
         return others.stream()
-                .filter(Arrival::isMember)
+                .filter(BootstrapDecision::isMember)
                 .findFirst()
                 .<Step>map(member -> new Ask(member.address()))
                 .orElseGet(() -> new Wait(details(others), false));
     }
 
-    private static boolean isMember(Sighting seen) {
+    private static boolean isMember(ProbeResult seen) {
         return seen.state() == State.MEMBER && seen.topology().isMember(seen.node());
     }
 
     /** Nobody knows of a cluster. */
-    private Step found(List<Sighting> others, boolean patient) {
+    private Step found(List<ProbeResult> others, boolean patient) {
         Topology founders = founders();
         long missing = peers.stream()
                 .filter(peer -> others.stream()
@@ -216,16 +217,16 @@ public record Arrival(
     }
 
     /** A peer that runs, but has not said that it is new. */
-    private boolean isPeerThatMayHoldData(Sighting seen) {
+    private boolean isPeerThatMayHoldData(ProbeResult seen) {
         return (seen.state() == State.UNKNOWN || seen.state() == State.FOREIGN)
                 && peers.stream().anyMatch(peer -> peer.address().equals(seen.address()));
     }
 
     /** The highest level that all new nodes speak which are there. Those that come later have to speak it too. */
-    private int foundingLevel(List<Sighting> others) {
+    private int foundingLevel(List<ProbeResult> others) {
         return others.stream()
                 .filter(one -> one.state() == State.NEW)
-                .mapToInt(Sighting::speaks)
+                .mapToInt(ProbeResult::speaks)
                 .reduce(speaks, Math::min);
     }
 
@@ -234,19 +235,19 @@ public record Arrival(
         return Topology.initial(Stream.concat(Stream.of(self), peers.stream()).toList());
     }
 
-    private static String details(List<Sighting> others) {
+    private static String details(List<ProbeResult> others) {
         return others.isEmpty()
                 ? "No other nodes have been found so far"
-                : others.stream().map(Sighting::detail).collect(Collectors.joining(". "));
+                : others.stream().map(ProbeResult::detail).collect(Collectors.joining(". "));
     }
 
     /**
      * Others may have founded a cluster and named this node, which had one of its own and was down. It takes them in, so that
      * they receive what it holds.
      */
-    private Topology withFoundersElsewhere(List<Sighting> others) {
+    private Topology withFoundersElsewhere(List<ProbeResult> others) {
         Topology known = stored;
-        for (Sighting one : others) {
+        for (ProbeResult one : others) {
             if (one.state() == State.MEMBER && !stored.knows(one.node()) && belongsTo(one.topology())) {
                 known = withFounder(known, one);
             }
@@ -254,7 +255,7 @@ public record Arrival(
         return known;
     }
 
-    private static Topology withFounder(Topology known, Sighting founder) {
+    private static Topology withFounder(Topology known, ProbeResult founder) {
         boolean founded = founder.topology().entries().stream()
                 .filter(entry -> entry.id().equals(founder.node()) && entry.isMember())
                 .anyMatch(entry -> entry.changedAt() == 1);

@@ -1,8 +1,8 @@
 package io.kvorum.peer;
 
 import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Sighting;
-import io.kvorum.cluster.Sighting.State;
+import io.kvorum.cluster.ProbeResult;
+import io.kvorum.cluster.ProbeResult.State;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
@@ -27,7 +27,7 @@ import java.util.Set;
  * Looks who is at an address before this node belongs to anybody. A look tells neither this node's address nor its life nor
  * its member list, so it changes nothing where it arrives.
  */
-public final class Scout {
+public final class SeedProbe {
     private static final String JOIN = "/cluster/join";
 
     /** What discovery calls. {@link HttpWire} sends these by Web Client. */
@@ -50,7 +50,7 @@ public final class Scout {
      * @param levels what this node says of levels
      * @param founders how many nodes this one would found a cluster with, itself included
      */
-    public Scout(Wire wire, PeerSettings settings, String levels, Applicant applicant, int founders) {
+    public SeedProbe(Wire wire, PeerSettings settings, String levels, Applicant applicant, int founders) {
         this.founders = founders;
         this.applicant = applicant;
         this.wire = wire;
@@ -59,7 +59,7 @@ public final class Scout {
     }
 
     /** Never fails. */
-    public Future<Sighting> look(String address) {
+    public Future<ProbeResult> look(String address) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(InternalHeaders.CLUSTER, settings.cluster());
         // So the answer says whose life is there: this node finds out whether it looks at itself.
@@ -68,8 +68,8 @@ public final class Scout {
         long timeout = Math.min(LONGEST_LOOK_MILLIS, settings.peerTimeoutMillis());
         PeerCall.Route route = PeerCalls.TOPOLOGY.route();
         return wire.call(new Wire.Call(route.method(), address, route.path(), headers, null, null, timeout))
-                .map(reply -> sighting(address, reply))
-                .otherwise(failure -> Sighting.unanswered(
+                .map(reply -> probeResult(address, reply))
+                .otherwise(failure -> ProbeResult.unanswered(
                         address,
                         stateAfter(failure),
                         PeerHttp.explained("The node at " + address, failure).getMessage()));
@@ -85,20 +85,21 @@ public final class Scout {
         return isAbsent ? State.NOBODY : State.UNKNOWN;
     }
 
-    private Sighting sighting(String address, Wire.Reply reply) {
+    private ProbeResult probeResult(String address, Wire.Reply reply) {
         if (PeerHttp.isTurnedAway(reply)) {
-            return Sighting.unanswered(address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denial(reply));
+            return ProbeResult.unanswered(
+                    address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denial(reply));
         }
         String node = reply.header(InternalHeaders.NODE);
         if (node == null || !PeerHttp.isFromNode(reply)) {
-            return Sighting.nobody(address, "The server at " + address + " is not a Kvorum node");
+            return ProbeResult.nobody(address, "The server at " + address + " is not a Kvorum node");
         }
         String incarnation = reply.header(InternalHeaders.INCARNATION);
         if (reply.status() == OK) {
             try {
                 Topology topology = Topology.fromJson(reply.body().getBytes());
                 Placement placement = Placement.parse(reply.header(InternalHeaders.PLACEMENT));
-                return new Sighting(
+                return new ProbeResult(
                         address,
                         State.MEMBER,
                         node,
@@ -111,11 +112,11 @@ public final class Scout {
                 String fault = e.checksumFailed()
                         ? "a corrupt member list"
                         : "a response that could not be parsed (" + e.getMessage() + ")";
-                return Sighting.unanswered(address, State.UNKNOWN, "Node " + node + " sent " + fault);
+                return ProbeResult.unanswered(address, State.UNKNOWN, "Node " + node + " sent " + fault);
             }
         }
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {
-            return new Sighting(
+            return new ProbeResult(
                     address,
                     State.FOREIGN,
                     node,
@@ -126,9 +127,9 @@ public final class Scout {
         return withoutCluster(address, node, incarnation, reply);
     }
 
-    private Sighting withoutCluster(String address, String node, String incarnation, Wire.Reply reply) {
+    private ProbeResult withoutCluster(String address, String node, String incarnation, Wire.Reply reply) {
         if (foundsSmallerCluster(reply)) {
-            return new Sighting(
+            return new ProbeResult(
                     address,
                     State.STARTING,
                     node,
@@ -139,7 +140,7 @@ public final class Scout {
         }
         int speaks = SpokenLevels.parse(reply.header(InternalHeaders.LEVEL)).speaks();
         return NEWCOMER.equals(reply.header(InternalHeaders.EPOCH))
-                ? new Sighting(
+                ? new ProbeResult(
                         address,
                         State.NEW,
                         node,
@@ -147,7 +148,7 @@ public final class Scout {
                         null,
                         speaks,
                         "Node " + node + " at " + address + " is reachable but not yet in a cluster")
-                : new Sighting(
+                : new ProbeResult(
                         address,
                         State.STARTING,
                         node,

@@ -2,17 +2,17 @@ package io.kvorum.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Arrival.Ask;
-import io.kvorum.cluster.Arrival.Start;
-import io.kvorum.cluster.Arrival.Twin;
-import io.kvorum.cluster.Arrival.Wait;
-import io.kvorum.cluster.Sighting.State;
+import io.kvorum.cluster.BootstrapDecision.Ask;
+import io.kvorum.cluster.BootstrapDecision.Start;
+import io.kvorum.cluster.BootstrapDecision.Twin;
+import io.kvorum.cluster.BootstrapDecision.Wait;
+import io.kvorum.cluster.ProbeResult.State;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Node4 starts at d:1; node1 to node3 are at a:1, b:1 and c:1. */
-class ArrivalTest {
+class BootstrapDecisionTest {
     private static final Member NODE1 = new Member("node1", "a:1");
     private static final Member NODE2 = new Member("node2", "b:1");
     private static final Member NODE3 = new Member("node3", "c:1");
@@ -22,35 +22,35 @@ class ArrivalTest {
     private static final Topology ALONE = Topology.initial(List.of(SELF));
     private static final String INCARNATION = "1-1-00000000000000bb";
 
-    private static Arrival named(Topology stored, Member... peers) {
-        return new Arrival(SELF, INCARNATION, 1, stored, List.of(peers), null);
+    private static BootstrapDecision named(Topology stored, Member... peers) {
+        return new BootstrapDecision(SELF, INCARNATION, 1, stored, List.of(peers), null);
     }
 
-    private static Arrival joining(Topology stored) {
-        return new Arrival(SELF, INCARNATION, 1, stored, List.of(), NODE1.address());
+    private static BootstrapDecision joining(Topology stored) {
+        return new BootstrapDecision(SELF, INCARNATION, 1, stored, List.of(), NODE1.address());
     }
 
-    private static Sighting member(Member node, Topology topology) {
-        return new Sighting(node.address(), State.MEMBER, node.id(), "1-2-00000000000000aa", topology, "");
+    private static ProbeResult member(Member node, Topology topology) {
+        return new ProbeResult(node.address(), State.MEMBER, node.id(), "1-2-00000000000000aa", topology, "");
     }
 
-    private static Sighting one(Member node, State state) {
-        return new Sighting(node.address(), state, node.id(), null, null, node.id() + " is " + state);
+    private static ProbeResult one(Member node, State state) {
+        return new ProbeResult(node.address(), state, node.id(), null, null, node.id() + " is " + state);
     }
 
-    private static Sighting speaking(Member node, int level) {
-        return new Sighting(node.address(), State.NEW, node.id(), null, null, level, "");
+    private static ProbeResult speaking(Member node, int level) {
+        return new ProbeResult(node.address(), State.NEW, node.id(), null, null, level, "");
     }
 
-    private static Sighting nobody(Member node) {
-        return Sighting.nobody(node.address(), node.id() + " is away");
+    private static ProbeResult nobody(Member node) {
+        return ProbeResult.nobody(node.address(), node.id() + " is away");
     }
 
-    private static Sighting namesake(State state, String incarnation) {
-        return new Sighting("x:1", state, SELF.id(), incarnation, ALL.move(new Member(SELF.id(), "x:1")), "");
+    private static ProbeResult namesake(State state, String incarnation) {
+        return new ProbeResult("x:1", state, SELF.id(), incarnation, ALL.move(new Member(SELF.id(), "x:1")), "");
     }
 
-    private static boolean mayTakeLong(Arrival.Step step) {
+    private static boolean mayTakeLong(BootstrapDecision.Step step) {
         assertThat(step).isInstanceOf(Wait.class);
         return ((Wait) step).mayTakeLong();
     }
@@ -74,8 +74,8 @@ class ArrivalTest {
 
     @Test
     void new_nodes_that_name_each_other_found_a_cluster_when_all_are_there() {
-        Arrival arrival = named(null, NODE1, NODE2, NODE3);
-        assertThat(arrival.next(
+        BootstrapDecision decision = named(null, NODE1, NODE2, NODE3);
+        assertThat(decision.next(
                         Stream.of(NODE1, NODE2, NODE3)
                                 .map(node -> one(node, State.NEW))
                                 .toList(),
@@ -85,62 +85,66 @@ class ArrivalTest {
 
     @Test
     void more_than_half_of_the_founders_begin_without_the_others_after_a_moment() {
-        Arrival arrival = named(null, NODE1, NODE2, NODE3);
-        List<Sighting> three = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), nobody(NODE3));
-        assertThat(mayTakeLong(arrival.next(three, true))).isFalse();
-        assertThat(arrival.next(three, false)).isEqualTo(new Start(ALL, ALL));
+        BootstrapDecision decision = named(null, NODE1, NODE2, NODE3);
+        List<ProbeResult> three = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), nobody(NODE3));
+        assertThat(mayTakeLong(decision.next(three, true))).isFalse();
+        assertThat(decision.next(three, false)).isEqualTo(new Start(ALL, ALL));
 
-        List<Sighting> half = List.of(one(NODE1, State.NEW), nobody(NODE2), nobody(NODE3));
-        assertThat(mayTakeLong(arrival.next(half, true))).isTrue();
-        assertThat(mayTakeLong(arrival.next(half, false))).isTrue();
+        List<ProbeResult> half = List.of(one(NODE1, State.NEW), nobody(NODE2), nobody(NODE3));
+        assertThat(mayTakeLong(decision.next(half, true))).isTrue();
+        assertThat(mayTakeLong(decision.next(half, false))).isTrue();
     }
 
     @Test
     void where_all_founders_are_needed_new_nodes_wait_for_the_one_that_may_hold_the_data() {
-        Arrival arrival = new Arrival(SELF, INCARNATION, 1, null, List.of(NODE1, NODE2, NODE3), null, true);
-        List<Sighting> three = List.of(nobody(NODE1), one(NODE2, State.NEW), one(NODE3, State.NEW));
-        assertThat(mayTakeLong(arrival.next(three, false))).isTrue();
+        BootstrapDecision decision =
+                new BootstrapDecision(SELF, INCARNATION, 1, null, List.of(NODE1, NODE2, NODE3), null, true);
+        List<ProbeResult> three = List.of(nobody(NODE1), one(NODE2, State.NEW), one(NODE3, State.NEW));
+        assertThat(mayTakeLong(decision.next(three, false))).isTrue();
 
-        List<Sighting> all = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), one(NODE3, State.NEW));
-        assertThat(arrival.next(all, true)).isEqualTo(new Start(ALL, ALL));
+        List<ProbeResult> all = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), one(NODE3, State.NEW));
+        assertThat(decision.next(all, true)).isEqualTo(new Start(ALL, ALL));
 
-        List<Sighting> member = List.of(member(NODE1, Topology.initial(List.of(NODE1))), nobody(NODE2), nobody(NODE3));
-        assertThat(arrival.next(member, false)).isEqualTo(new Ask(NODE1.address()));
+        List<ProbeResult> member =
+                List.of(member(NODE1, Topology.initial(List.of(NODE1))), nobody(NODE2), nobody(NODE3));
+        assertThat(decision.next(member, false)).isEqualTo(new Ask(NODE1.address()));
     }
 
     @Test
     void a_cluster_starts_at_the_highest_level_that_the_founders_speak_which_are_there() {
-        Arrival arrival = new Arrival(SELF, INCARNATION, 5, null, List.of(NODE1, NODE2, NODE3), null);
-        assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 6), nobody(NODE3)), false))
+        BootstrapDecision decision =
+                new BootstrapDecision(SELF, INCARNATION, 5, null, List.of(NODE1, NODE2, NODE3), null);
+        assertThat(decision.next(List.of(speaking(NODE1, 5), speaking(NODE2, 6), nobody(NODE3)), false))
                 .isEqualTo(new Start(ALL, ALL, 5));
-        assertThat(arrival.next(List.of(speaking(NODE1, 5), speaking(NODE2, 3), nobody(NODE3)), false))
+        assertThat(decision.next(List.of(speaking(NODE1, 5), speaking(NODE2, 3), nobody(NODE3)), false))
                 .isEqualTo(new Start(ALL, ALL, 3));
     }
 
     @Test
     void a_node_that_has_or_finds_a_member_list_founds_nothing() {
         List<Member> peers = List.of(NODE1, NODE2, NODE3);
-        List<Sighting> allNew = List.of(speaking(NODE1, 5), speaking(NODE2, 5), nobody(NODE3));
-        assertThat(new Arrival(SELF, INCARNATION, 5, ALL, peers, null).next(allNew, false))
+        List<ProbeResult> allNew = List.of(speaking(NODE1, 5), speaking(NODE2, 5), nobody(NODE3));
+        assertThat(new BootstrapDecision(SELF, INCARNATION, 5, ALL, peers, null).next(allNew, false))
                 .isEqualTo(new Start(ALL, ALL, 1));
-        assertThat(new Arrival(SELF, INCARNATION, 5, null, peers, null).next(List.of(member(NODE1, ALL)), false))
+        assertThat(new BootstrapDecision(SELF, INCARNATION, 5, null, peers, null)
+                        .next(List.of(member(NODE1, ALL)), false))
                 .isEqualTo(new Start(ALL, ALONE, 1));
     }
 
     @Test
     void nobody_founds_a_cluster_while_one_is_starting_that_may_know_of_another() {
-        Arrival arrival = named(null, NODE1, NODE2, NODE3);
-        List<Sighting> three = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), one(NODE3, State.STARTING));
-        assertThat(mayTakeLong(arrival.next(three, true))).isFalse();
-        assertThat(mayTakeLong(arrival.next(three, false))).isTrue();
+        BootstrapDecision decision = named(null, NODE1, NODE2, NODE3);
+        List<ProbeResult> three = List.of(one(NODE1, State.NEW), one(NODE2, State.NEW), one(NODE3, State.STARTING));
+        assertThat(mayTakeLong(decision.next(three, true))).isFalse();
+        assertThat(mayTakeLong(decision.next(three, false))).isTrue();
     }
 
     @Test
     void a_new_node_that_a_cluster_does_not_know_asks_to_join_whoever_else_is_new() {
-        Arrival arrival = named(null, NODE1, NODE2, NODE3, new Member("node5", "e:1"));
-        List<Sighting> seen = List.of(
+        BootstrapDecision decision = named(null, NODE1, NODE2, NODE3, new Member("node5", "e:1"));
+        List<ProbeResult> seen = List.of(
                 one(new Member("node5", "e:1"), State.NEW), nobody(NODE1), member(NODE2, OTHERS), nobody(NODE3));
-        assertThat(arrival.next(seen, true)).isEqualTo(new Ask("b:1"));
+        assertThat(decision.next(seen, true)).isEqualTo(new Ask("b:1"));
     }
 
     @Test
@@ -154,7 +158,7 @@ class ArrivalTest {
     @Test
     void a_node_that_was_let_go_comes_back_only_when_it_says_so() {
         Topology without = ALL.leave(SELF.id());
-        List<Sighting> seen = List.of(member(NODE1, without));
+        List<ProbeResult> seen = List.of(member(NODE1, without));
         assertThat(named(null, NODE1).next(seen, true)).isEqualTo(new Start(without, without));
         assertThat(joining(null).next(seen, true)).isEqualTo(new Ask("a:1"));
         assertThat(joining(ALL).next(seen, true)).isEqualTo(new Ask("a:1"));
@@ -171,7 +175,7 @@ class ArrivalTest {
     @Test
     void a_node_that_was_alone_takes_in_those_who_founded_a_cluster_with_its_name_while_it_was_down() {
         Topology founded = Topology.initial(List.of(NODE1, NODE2, SELF));
-        List<Sighting> seen = List.of(member(NODE1, founded), member(NODE2, founded));
+        List<ProbeResult> seen = List.of(member(NODE1, founded), member(NODE2, founded));
         Topology taken = ALONE.join(NODE1).join(NODE2);
         assertThat(named(ALONE, NODE1, NODE2).next(seen, true)).isEqualTo(new Start(taken, taken));
     }
@@ -190,7 +194,7 @@ class ArrivalTest {
     @Test
     void a_node_that_is_told_to_join_through_one_that_left_asks_those_who_stayed() {
         Topology stayed = OTHERS.leave(NODE1.id());
-        Sighting left = member(NODE1, stayed);
+        ProbeResult left = member(NODE1, stayed);
         assertThat(joining(null).addresses(List.of(left))).contains(NODE2.address(), NODE3.address());
         assertThat(joining(null).next(List.of(left, nobody(NODE2), member(NODE3, stayed)), true))
                 .isEqualTo(new Ask(NODE3.address()));
@@ -200,7 +204,7 @@ class ArrivalTest {
 
     @Test
     void a_cluster_of_another_name_is_asked_only_when_the_node_is_told_to_join_it() {
-        List<Sighting> seen = List.of(one(NODE1, State.FOREIGN));
+        List<ProbeResult> seen = List.of(one(NODE1, State.FOREIGN));
         assertThat(joining(null).next(seen, true)).isEqualTo(new Ask("a:1"));
         assertThat(mayTakeLong(named(null, NODE1).next(seen, true))).isTrue();
     }
@@ -208,22 +212,22 @@ class ArrivalTest {
     @Test
     void another_process_of_its_id_is_a_twin_and_it_is_none_itself() {
         for (Topology stored : new Topology[] {null, ALL}) {
-            Arrival arrival = named(stored, NODE1);
-            assertThat(arrival.next(List.of(namesake(State.MEMBER, "1-9-00000000000000cc")), true))
+            BootstrapDecision decision = named(stored, NODE1);
+            assertThat(decision.next(List.of(namesake(State.MEMBER, "1-9-00000000000000cc")), true))
                     .isEqualTo(new Twin("x:1"));
-            assertThat(arrival.next(List.of(namesake(State.STARTING, null)), true))
+            assertThat(decision.next(List.of(namesake(State.STARTING, null)), true))
                     .isEqualTo(new Twin("x:1"));
-            assertThat(arrival.next(List.of(namesake(State.MEMBER, INCARNATION), nobody(NODE1)), true))
+            assertThat(decision.next(List.of(namesake(State.MEMBER, INCARNATION), nobody(NODE1)), true))
                     .isNotInstanceOf(Twin.class);
         }
     }
 
     @Test
     void of_two_that_start_under_one_id_at_the_same_moment_one_goes_on() {
-        Arrival arrival = named(ALL, NODE1);
-        assertThat(arrival.next(List.of(namesake(State.STARTING, "1-1-00000000000000aa")), true))
+        BootstrapDecision decision = named(ALL, NODE1);
+        assertThat(decision.next(List.of(namesake(State.STARTING, "1-1-00000000000000aa")), true))
                 .isEqualTo(new Twin("x:1"));
-        assertThat(arrival.next(List.of(namesake(State.STARTING, "1-1-00000000000000cc")), true))
+        assertThat(decision.next(List.of(namesake(State.STARTING, "1-1-00000000000000cc")), true))
                 .isEqualTo(new Start(ALL, ALL));
     }
 
@@ -246,7 +250,7 @@ class ArrivalTest {
         assertThat(joining(lastAfterMoveWith(NODE2)).next(List.of(nobody(NODE1)), true))
                 .isInstanceOf(Wait.class);
         assertThat(joining(lastAfterMoveWith(NODE1)).next(List.of(member(NODE1, OTHERS)), true))
-                .isInstanceOf(Arrival.Refuse.class);
+                .isInstanceOf(BootstrapDecision.Refuse.class);
     }
 
     private static Topology lastAfterMoveWith(Member leaver) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Nodes that come to a cluster, or to what they take for one. */
 @ExtendWith(VertxExtension.class)
 @Tag("long")
-class ArrivalNodesTest extends NodesTest {
+class BootstrapNodesTest extends NodesTest {
     private static final int KEYS = Coverage.deeper(40, 150);
 
     private void put(String node) {

@@ -12,7 +12,7 @@ import io.kvorum.version.Level;
  * @param n replicas of a key, where a {@link State#MEMBER} lets newcomers take its value; else 0
  * @param detail in words, for whoever wonders what this node waits for
  */
-public record Sighting(
+public record ProbeResult(
         String address,
         State state,
         String node,
@@ -22,7 +22,7 @@ public record Sighting(
         int n,
         String detail) {
     /** Of a node that tells no N. */
-    public Sighting(
+    public ProbeResult(
             String address,
             State state,
             String node,
@@ -34,7 +34,7 @@ public record Sighting(
     }
 
     /** Of a node whose level does not matter. */
-    public Sighting(String address, State state, String node, String incarnation, Topology topology, String detail) {
+    public ProbeResult(String address, State state, String node, String incarnation, Topology topology, String detail) {
         this(address, state, node, incarnation, topology, Level.RELEASED.number(), detail);
     }
 
@@ -56,12 +56,12 @@ public record Sighting(
         MEMBER
     }
 
-    public static Sighting nobody(String address, String detail) {
+    public static ProbeResult nobody(String address, String detail) {
         return unanswered(address, State.NOBODY, detail);
     }
 
     /** No node has said who it is. */
-    public static Sighting unanswered(String address, State state, String detail) {
-        return new Sighting(address, state, null, null, null, detail);
+    public static ProbeResult unanswered(String address, State state, String detail) {
+        return new ProbeResult(address, state, null, null, null, detail);
     }
 }
