@@ -98,7 +98,7 @@ public final class PeerHealth {
      * Whether a call may go to the peer now. While the peer is down, true means that this call is the probe: no other is
      * let through until its outcome was reported, or it has been out for the longest backoff.
      */
-    public boolean admits(long nowNanos) {
+    public boolean allowsCall(long nowNanos) {
         if (!down) {
             return true;
         }

@@ -77,13 +77,13 @@ final class Peer {
         address = newAddress;
     }
 
-    /** Whether a call may go to the peer now; see {@link PeerHealth#admits}. */
-    boolean admitsCall() {
-        return health.reachable() || admitsProbe();
+    /** Whether a call may go to the peer now; see {@link PeerHealth#allowsCall}. */
+    boolean allowsCall() {
+        return health.reachable() || allowsProbe();
     }
 
-    private synchronized boolean admitsProbe() {
-        return health.admits(clock.nanoTime());
+    private synchronized boolean allowsProbe() {
+        return health.allowsCall(clock.nanoTime());
     }
 
     /** Why no call may go to it. */

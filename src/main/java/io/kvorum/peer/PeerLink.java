@@ -129,7 +129,7 @@ final class PeerLink {
     Future<OptionalLong> ping(long timeoutMillis) {
         return peer.awaiting(
                 true,
-                () -> peer.admitsCall() ? send(PeerCalls.PING, null, timeoutMillis) : Future.failedFuture(peer.down()));
+                () -> peer.allowsCall() ? send(PeerCalls.PING, null, timeoutMillis) : Future.failedFuture(peer.down()));
     }
 
     /** Pings the peer, unless the last probe has no answer yet. */
@@ -163,7 +163,7 @@ final class PeerLink {
             probe();
             return Future.failedFuture(peer.down());
         }
-        return peer.admitsCall() ? call.get() : Future.failedFuture(peer.down());
+        return peer.allowsCall() ? call.get() : Future.failedFuture(peer.down());
     }
 
     /** Asks the peer, be it down or not. */

@@ -99,12 +99,12 @@ public final class PeerReplicas {
 
     /** Which hints the member keeps of the key. One that is known to be down is not waited for. */
     public Future<Map<String, HybridTimestamp>> hints(Member member, String key) {
-        return admits(member.id())
+        return isUp(member.id())
                 ? peers.ask(member, PeerCalls.HINTS, key)
                 : Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, "Node " + member.id() + " is down"));
     }
 
-    public boolean admits(String node) {
+    public boolean isUp(String node) {
         return links.apply(node).map(PeerLink::reachable).orElse(false);
     }
 

@@ -165,14 +165,14 @@ final class ListQuestion {
         return !ports.isOver(giveUpNanos)
                 && silent.stream()
                         .anyMatch(node ->
-                                node.equals(settings.self()) || ports.replicas().admits(node));
+                                node.equals(settings.self()) || ports.replicas().isUp(node));
     }
 
     /** A list has a long deadline. If this node is isolated, the client spends that time better at another one. */
     private boolean isCutOff() {
         return ports.isOver(silentFromNanos)
-                && silent.stream().noneMatch(ports.replicas()::admits)
-                && 2 * order.stream().filter(ports.replicas()::admits).count() <= order.size();
+                && silent.stream().noneMatch(ports.replicas()::isUp)
+                && 2 * order.stream().filter(ports.replicas()::isUp).count() <= order.size();
     }
 
     private void endOnceAllAnswered() {

@@ -145,7 +145,7 @@ final class QuotaCheck {
             return ". Deleted keys still use some of the quota, because tombstones.keepSeconds is 0";
         }
         List<String> down = layout.get().ring().nodes().stream()
-                .filter(node -> !ports.replicas().admits(node))
+                .filter(node -> !ports.replicas().isUp(node))
                 .toList();
         return down.isEmpty()
                 ? ""

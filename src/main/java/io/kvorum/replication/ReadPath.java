@@ -133,7 +133,7 @@ final class ReadPath {
     /** Whether a linearizable read alone will do for a reserved key. With a replica down, the plain read says first whether R can answer. */
     private boolean canSkipReplicas(ReadRequest request, Quorum quorum) {
         for (String node : quorum.nodes()) {
-            if (!ports.replicas().admits(node)) {
+            if (!ports.replicas().isUp(node)) {
                 return false;
             }
         }
@@ -182,7 +182,7 @@ final class ReadPath {
         }
         for (String node : nodes) {
             if (!node.equals(settings.self())) {
-                (!ports.replicas().admits(node) ? down : pace.isSlow(node) ? slow : order).add(node);
+                (!ports.replicas().isUp(node) ? down : pace.isSlow(node) ? slow : order).add(node);
             }
         }
         reads.deferred().prefer(order, nodes.contains(settings.self()) ? 1 : 0);

@@ -89,7 +89,7 @@ public interface Replicas {
     Future<Void> repair(String node, String key, long deadlineNanos);
 
     /** Whether a call to the node is worth a try now: false while it is known to be down. */
-    boolean admits(String node);
+    boolean isUp(String node);
 
     /** Whether the node has been silent for much longer than is usual, so that a write had better go to another one. */
     default boolean suspects(String node) {

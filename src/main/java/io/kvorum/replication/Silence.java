@@ -27,7 +27,7 @@ public final class Silence {
 
     /** Whether the node is down, or has been suspected at every check for a while. */
     public boolean isSilent(String node) {
-        boolean down = !ports.replicas().admits(node);
+        boolean down = !ports.replicas().isUp(node);
         if (down || !ports.replicas().suspects(node)) {
             suspectedSinceNanos.remove(node);
             return down;

@@ -76,7 +76,7 @@ final class WriteFanOut {
                 return true;
             }
         }
-        return !ports.replicas().admits(node) || ports.replicas().suspects(node);
+        return !ports.replicas().isUp(node) || ports.replicas().suspects(node);
     }
 
     private void call(String node) {

@@ -109,7 +109,7 @@ final class WritePath {
             boolean forwards = !replicas.contains(settings.self())
                     && !request.forwarded()
                     && forwarder.canLeaveSilentNode(request)
-                    && replicas.nodes().stream().anyMatch(ports.replicas()::admits);
+                    && replicas.nodes().stream().anyMatch(ports.replicas()::isUp);
             return forwards ? forward(request, replicas, asOf) : rounds.write(request, replicas);
         }
         if (!replicas.contains(settings.self())) {
@@ -250,7 +250,7 @@ final class WritePath {
         boolean full = ReplicaFailures.isFull(failure);
         List<String> others = replicas.nodes().stream()
                 .filter(node ->
-                        !node.equals(settings.self()) && ports.replicas().admits(node))
+                        !node.equals(settings.self()) && ports.replicas().isUp(node))
                 .toList();
         return full && request.isDelete() && !request.forwarded() && !others.isEmpty()
                 ? forwarder.forward(request, others, failure)
@@ -292,7 +292,7 @@ final class WritePath {
         int required = quorum.required();
         List<String> down = new ArrayList<>();
         for (String node : replicas) {
-            if (!node.equals(settings.self()) && !ports.replicas().admits(node)) {
+            if (!node.equals(settings.self()) && !ports.replicas().isUp(node)) {
                 down.add(node);
             }
         }
@@ -318,7 +318,7 @@ final class WritePath {
                             + asOf.ring().epoch() + "). Try again once the membership change has reached all nodes");
         }
         List<String> live = replicas.nodes().stream()
-                .filter(ports.replicas()::admits)
+                .filter(ports.replicas()::isUp)
                 .sorted(Comparator.comparing(ports.replicas()::suspects).thenComparing(ports.replicas()::isSick))
                 .toList();
         return forwarder

@@ -28,7 +28,7 @@ final class ReservedPurgeMutants {
                             "reserved-purge-without-silent-member",
                             "A reserved key is purged although a member gave no answer.")
                     .in("replication/repair/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
-                    .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::admits)", "false")
+                    .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::isUp)", "false")
                     .in("replication/repair/PurgePermit.java", "unverified.isEmpty()", "true")
                     .in(
                             "replication/repair/IncarnationAdvance.java",

@@ -196,7 +196,7 @@ public final class InstantReplicas implements Replicas {
     }
 
     @Override
-    public boolean admits(String node) {
+    public boolean isUp(String node) {
         return failing.get(node) != FailureCode.UNAVAILABLE;
     }
 

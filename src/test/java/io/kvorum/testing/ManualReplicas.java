@@ -119,7 +119,7 @@ public final class ManualReplicas implements Replicas {
     }
 
     @Override
-    public boolean admits(String node) {
+    public boolean isUp(String node) {
         return !down.contains(node);
     }
 

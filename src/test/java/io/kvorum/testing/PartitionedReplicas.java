@@ -96,7 +96,7 @@ final class PartitionedReplicas implements Replicas {
     }
 
     @Override
-    public boolean admits(String node) {
+    public boolean isUp(String node) {
         if (!node.equals(self)) {
             heartbeat(node);
         }
@@ -124,7 +124,7 @@ final class PartitionedReplicas implements Replicas {
             time.scheduler().after(0, () -> perform(work).onComplete(answer));
             return answer.future();
         }
-        if (!health(node).admits(time.clock().nanoTime())) {
+        if (!health(node).allowsCall(time.clock().nanoTime())) {
             return Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, node + " is known to be down"));
         }
         long millis = Math.max(0, (deadlineNanos - time.clock().nanoTime()) / 1_000_000);

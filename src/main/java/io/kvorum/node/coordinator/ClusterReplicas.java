@@ -90,8 +90,8 @@ public final class ClusterReplicas implements Replicas {
     }
 
     @Override
-    public boolean admits(String node) {
-        return node.equals(self) || peers.admits(node);
+    public boolean isUp(String node) {
+        return node.equals(self) || peers.isUp(node);
     }
 
     @Override

@@ -102,7 +102,7 @@ final class ClusterWatches implements WatchPorts {
     @Override
     public boolean isSilent(String node) {
         ports.replicas().probe(node);
-        return !ports.replicas().admits(node) || ports.replicas().suspects(node);
+        return !ports.replicas().isUp(node) || ports.replicas().suspects(node);
     }
 
     @Override

@@ -79,7 +79,7 @@ final class Combining {
         boolean all = true;
         for (String node : nodes) {
             if (!healthy.contains(node)
-                    || !ports.replicas().admits(node)
+                    || !ports.replicas().isUp(node)
                     || ports.replicas().suspects(node)) {
                 return false;
             }

@@ -37,7 +37,7 @@ final class Homes {
     /** The first replica that is up; this node when none is. */
     private String firstUp(PreferenceList replicas) {
         for (String node : replicas.nodes()) {
-            if (ports.replicas().admits(node)) {
+            if (ports.replicas().isUp(node)) {
                 return node;
             }
         }
@@ -47,7 +47,7 @@ final class Homes {
     /** The first replica that is up and not suspected; the first that is up when all are suspected. */
     Future<String> ofWrite(WriteRequest request, PreferenceList replicas) {
         for (String node : replicas.nodes()) {
-            if (!ports.replicas().admits(node)) {
+            if (!ports.replicas().isUp(node)) {
                 continue;
             }
             if (!ports.replicas().suspects(node)) {

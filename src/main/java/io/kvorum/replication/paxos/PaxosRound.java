@@ -189,9 +189,9 @@ final class PaxosRound {
         if (lender != null && quorum.isJoint()) {
             // A round in a borrowed turn asks the fewest replicas, which a joint quorum does not allow.
             answer.tryComplete(null);
-        } else if (!quorum.isMetBy(ports.replicas()::admits)) {
+        } else if (!quorum.isMetBy(ports.replicas()::isUp)) {
             List<String> up =
-                    quorum.nodes().stream().filter(ports.replicas()::admits).toList();
+                    quorum.nodes().stream().filter(ports.replicas()::isUp).toList();
             obstacle = "The request needs "
                     + (quorum.isJoint() ? quorum.toString() : quorum.required() + " of the key's replicas")
                     + ", but " + (up.isEmpty() ? "none" : "only " + ListFormat.format(up)) + " can be reached";
@@ -415,7 +415,7 @@ final class PaxosRound {
         List<String> nodes = new ArrayList<>(electorate.nodes());
         nodes.sort(Comparator.comparing((String node) -> !node.equals(lender))
                 .thenComparing(node -> !node.equals(settings.self()))
-                .thenComparing(node -> !ports.replicas().admits(node))
+                .thenComparing(node -> !ports.replicas().isUp(node))
                 .thenComparing(ports.replicas()::suspects));
         return nodes.subList(0, electorate.layout().spec().majority());
     }

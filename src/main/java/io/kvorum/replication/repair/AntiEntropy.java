@@ -142,7 +142,7 @@ public final class AntiEntropy implements TopologyListener {
             received = false;
         }
         Map<String, Integer> now = new TreeMap<>(due);
-        now.keySet().removeIf(node -> !ports.replicas().admits(node));
+        now.keySet().removeIf(node -> !ports.replicas().isUp(node));
         if (now.isEmpty()) {
             checkLater();
             return;

@@ -50,7 +50,7 @@ final class EarlyPurge {
             return;
         }
         List<String> down =
-                members.stream().filter(node -> !ports.replicas().admits(node)).toList();
+                members.stream().filter(node -> !ports.replicas().isUp(node)).toList();
         host.storage().checkRoom(down).otherwise(List.of()).onSuccess(prefixes -> {
             boolean isShort = !prefixes.isEmpty();
             if (isShort && down.isEmpty() && !stopped) {

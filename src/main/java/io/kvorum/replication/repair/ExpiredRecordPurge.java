@@ -123,7 +123,7 @@ public final class ExpiredRecordPurge {
             long until = ports.nanosIn(settings.peerTimeoutMillis());
             List<Future<Record>> answers = new ArrayList<>(nodes.size());
             for (String node : nodes) {
-                if (node.equals(settings.self()) || ports.replicas().admits(node)) {
+                if (node.equals(settings.self()) || ports.replicas().isUp(node)) {
                     answers.add(ports.replicas().fetch(node, key, own, until).onSuccess(theirs -> {
                         tally.answered(node, theirs);
                         if (theirs != null && !theirs.equals(own.record())) {

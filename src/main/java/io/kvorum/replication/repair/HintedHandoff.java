@@ -229,7 +229,7 @@ public final class HintedHandoff implements Hints {
                 return;
             }
             removeExpired();
-            if (!ports.replicas().admits(node)) {
+            if (!ports.replicas().isUp(node)) {
                 removeExpiredReserved();
                 roundEnded(false);
                 return;

@@ -57,7 +57,7 @@ final class PurgeStatuses {
     Future<Map<String, PurgeStatus>> ofOthers() {
         Map<String, PurgeStatus> statuses = new TreeMap<>();
         List<Future<PurgeStatus>> calls = host.members().membership().topology().members().stream()
-                .filter(member -> !member.id().equals(self) && ports.replicas().admits(member.id()))
+                .filter(member -> !member.id().equals(self) && ports.replicas().isUp(member.id()))
                 .map(member -> of(member).onSuccess(status -> statuses.put(member.id(), status)))
                 .toList();
         return Future.join(calls).otherwiseEmpty().map(statuses);

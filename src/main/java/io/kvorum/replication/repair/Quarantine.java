@@ -157,7 +157,7 @@ final class Quarantine implements PacedWalk.Visitor {
     public void giveUp(Set<String> nodes) {
         Set<String> awaited = new TreeSet<>(nodes);
         members.membership().topology().memberIds().stream()
-                .filter(id -> !id.equals(settings.self()) && !ports.replicas().admits(id))
+                .filter(id -> !id.equals(settings.self()) && !ports.replicas().isUp(id))
                 .forEach(awaited::add);
         if (!awaited.equals(lastAwaited)) {
             lastAwaited = awaited;

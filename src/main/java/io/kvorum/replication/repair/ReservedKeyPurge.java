@@ -174,7 +174,7 @@ final class ReservedKeyPurge {
             return someAreSilent
                     || membership.ring() != by
                     || !mayPurge()
-                    || !by.nodes().stream().allMatch(ports.replicas()::admits);
+                    || !by.nodes().stream().allMatch(ports.replicas()::isUp);
         }
 
         @Override
