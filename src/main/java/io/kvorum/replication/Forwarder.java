@@ -41,7 +41,7 @@ public final class Forwarder {
     private final ReplicationPorts ports;
     private final BooleanSupplier givesIds;
     private final WriteIds ids;
-    private final Silence silence;
+    private final PeerSuspicion suspicion;
     private long typicalNanos;
 
     /** @param givesIds whether writes without an id get one at present */
@@ -49,7 +49,7 @@ public final class Forwarder {
         this.ports = ports;
         this.givesIds = givesIds;
         this.ids = new WriteIds(ports.clock()::nanoTime, random);
-        this.silence = new Silence(ports);
+        this.suspicion = new PeerSuspicion(ports);
     }
 
     /** Whether the write has or gets an id, so that it is never stuck at a silent node. */
@@ -149,11 +149,11 @@ public final class Forwarder {
         }
 
         private Future<WriteAnswer> unlessSilent(String node, Future<WriteAnswer> call) {
-            return silence.unlessSilent(node, call).compose(told -> {
+            return suspicion.unlessSilent(node, call).compose(told -> {
                 if (told.isPresent() || ports.replicas().hasLeft(node)) {
                     return call;
                 }
-                return nodes.stream().skip(1).allMatch(silence::isSilent)
+                return nodes.stream().skip(1).allMatch(suspicion::isSilent)
                         ? unlessSilent(node, call)
                         : Future.failedFuture(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,

@@ -61,7 +61,7 @@ final class ListCoordination {
     private boolean incomplete;
 
     /** What all lists of one coordinator have in common. */
-    record Shared(ReplicaPace pace, PageTurns turns) {}
+    record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
 
     /**
      * The cluster as a list sees it.
@@ -143,7 +143,7 @@ final class ListCoordination {
     private Future<ListTally.Part> ask(KeysRequest question, Layout asOf) {
         List<String> order = cluster.order().apply(asOf);
         ListQuestion asking = new ListQuestion(
-                question, request.deadlineNanos(), asOf, order, required, settings, ports, shared.pace());
+                question, request.deadlineNanos(), asOf, order, required, settings, ports, shared.hedgeDelay());
         if (request.partial()) {
             asking.allowPartial(() -> incomplete = true);
         }

@@ -27,7 +27,7 @@ final class ListQuestion {
     private final int required;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
-    private final ReplicaPace pace;
+    private final HedgeDelay hedgeDelay;
     private final List<String> order;
     private final ListTally tally;
     private final Promise<ListTally.Part> answer = Promise.promise();
@@ -55,7 +55,7 @@ final class ListQuestion {
             ToIntFunction<QuorumSpec> required,
             ReplicationSettings settings,
             ReplicationPorts ports,
-            ReplicaPace pace) {
+            HedgeDelay hedgeDelay) {
         this.question = question;
         this.deadlineNanos = deadlineNanos;
         this.silentFromNanos = ports.nanosIn(settings.busy().silenceMillis());
@@ -63,7 +63,7 @@ final class ListQuestion {
         this.required = required.applyAsInt(layout.spec());
         this.settings = settings;
         this.ports = ports;
-        this.pace = pace;
+        this.hedgeDelay = hedgeDelay;
         this.order = order;
         this.tally = new ListTally(settings.self(), layout, required);
     }
@@ -88,7 +88,8 @@ final class ListQuestion {
         if (!answer.future().isComplete()) {
             // Large pages of other lists must not make a small one wait long for a frozen member.
             long silence = settings.busy().silenceMillis();
-            long patience = Math.min(pace.patienceMillis(silence), Math.min(2 * silence, settings.peerTimeoutMillis()));
+            long patience =
+                    Math.min(hedgeDelay.patienceMillis(silence), Math.min(2 * silence, settings.peerTimeoutMillis()));
             alarm = ports.scheduler().after(patience, this::impatient);
         }
         return answer.future();
@@ -105,7 +106,7 @@ final class ListQuestion {
             silent.remove(node);
             if (ended.succeeded()) {
                 if (!node.equals(settings.self())) {
-                    pace.answered(node, ports.clock().nanoTime() - since);
+                    hedgeDelay.answered(node, ports.clock().nanoTime() - since);
                 }
                 answered(node, ended.result());
             } else {
@@ -138,7 +139,7 @@ final class ListQuestion {
         isImpatient = true;
         for (String node : new ArrayList<>(silent)) {
             if (!node.equals(settings.self())) {
-                pace.late(node);
+                hedgeDelay.late(node);
                 ports.listener().hedged(node);
             }
         }

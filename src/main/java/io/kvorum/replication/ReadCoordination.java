@@ -65,7 +65,7 @@ final class ReadCoordination {
     private LargeReads.Turn turn;
 
     /** What all reads of one coordinator have in common. */
-    record Shared(ReadRepair repair, ReplicaPace pace, LargeReads largeReads, DeferredCalls deferred) {}
+    record Shared(ReadRepair repair, HedgeDelay hedgeDelay, LargeReads largeReads, DeferredCalls deferred) {}
 
     ReadCoordination(
             ReadRequest request,
@@ -173,7 +173,7 @@ final class ReadCoordination {
     }
 
     private long patienceMillis() {
-        return shared.pace().patienceMillis(settings.busy().silenceMillis());
+        return shared.hedgeDelay().patienceMillis(settings.busy().silenceMillis());
     }
 
     private void setAlarm(long patienceMillis) {
@@ -196,7 +196,7 @@ final class ReadCoordination {
                 .filter(node -> silent.contains(node) && !node.equals(settings.self()))
                 .toList();
         judged = asked;
-        late.forEach(shared.pace()::late);
+        late.forEach(shared.hedgeDelay()::late);
         for (int i = 0; i < late.size() && asked < order.size() && !decided; i++) {
             ports.listener().hedged(late.get(i));
             askNext();
@@ -234,7 +234,7 @@ final class ReadCoordination {
                 .onComplete(
                         record -> guarded(() -> {
                             if (!node.equals(settings.self())) {
-                                shared.pace().answered(node, ports.clock().nanoTime() - since);
+                                shared.hedgeDelay().answered(node, ports.clock().nanoTime() - since);
                             }
                             answered(node, record);
                         }),

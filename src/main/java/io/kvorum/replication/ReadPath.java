@@ -40,11 +40,11 @@ final class ReadPath {
         this.checks = new RequestChecks(ports, layout);
         this.reads = new ReadCoordination.Shared(
                 new ReadRepair(settings, ports),
-                new ReplicaPace(settings.peerTimeoutMillis()),
+                new HedgeDelay(settings.peerTimeoutMillis()),
                 largeReads,
                 new DeferredCalls(ports.scheduler(), settings.busy().reads()));
         this.lists = new ListCoordination.Shared(
-                new ReplicaPace(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
+                new HedgeDelay(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
     }
 
     Future<ReadAnswer> read(ReadRequest request) {
@@ -104,7 +104,7 @@ final class ReadPath {
         Quorum quorum = RequestChecks.quorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
         checks.requireTime(request.deadlineNanos());
         ReadCoordination read = new ReadCoordination(
-                        request, askingOrder(quorum.nodes(), reads.pace()), quorum, asOf, settings, ports, reads)
+                        request, askingOrder(quorum.nodes(), reads.hedgeDelay()), quorum, asOf, settings, ports, reads)
                 .monotonic(observer)
                 .yieldingToRounds(() -> heedsPromises && observer == null && canSkipReplicas(request, quorum));
         return read.start().transform((answer, failure) -> {
@@ -147,7 +147,7 @@ final class ReadPath {
      * @param failure of the read, which stands unless the repair leaves time for another try
      */
     private Future<Void> repairByMember(ReadRequest request, Quorum quorum, Throwable failure) {
-        String member = askingOrder(quorum.replicas(), reads.pace()).get(0);
+        String member = askingOrder(quorum.replicas(), reads.hedgeDelay()).get(0);
         return ports.replicas()
                 .repair(member, request.key(), request.deadlineNanos())
                 .transform(repaired -> repaired.succeeded() && !ports.isOver(request.deadlineNanos())
@@ -163,7 +163,7 @@ final class ReadPath {
                         settings,
                         ports,
                         new ListCoordination.Cluster(
-                                layout, asOf -> askingOrder(asOf.nodes(), lists.pace()), this::readFromReplicas),
+                                layout, asOf -> askingOrder(asOf.nodes(), lists.hedgeDelay()), this::readFromReplicas),
                         lists)
                 .start();
     }
@@ -173,7 +173,7 @@ final class ReadPath {
     }
 
     /** This node first, for it answers soonest; nodes that keep being late after the others, nodes known to be down last. */
-    private List<String> askingOrder(List<String> nodes, ReplicaPace pace) {
+    private List<String> askingOrder(List<String> nodes, HedgeDelay hedgeDelay) {
         List<String> order = new ArrayList<>(nodes.size());
         List<String> slow = new ArrayList<>(0);
         List<String> down = new ArrayList<>(0);
@@ -182,7 +182,7 @@ final class ReadPath {
         }
         for (String node : nodes) {
             if (!node.equals(settings.self())) {
-                (!ports.replicas().isUp(node) ? down : pace.isSlow(node) ? slow : order).add(node);
+                (!ports.replicas().isUp(node) ? down : hedgeDelay.isSlow(node) ? slow : order).add(node);
             }
         }
         reads.deferred().prefer(order, nodes.contains(settings.self()) ? 1 : 0);

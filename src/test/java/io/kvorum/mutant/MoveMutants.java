@@ -28,7 +28,7 @@ final class MoveMutants {
             ZONES + "node_on_a_new_disk_answers_range_by_range_as_all_other_holders_have_given";
     private static final String ZONE_LOST = ZONES + "founders_that_name_zones_stand_the_loss_of_one";
     private static final String WRITE_QUORUM = "new WriteCoordination(request, quorum, asOf.spec()";
-    private static final String READ_QUORUM = "askingOrder(quorum.nodes(), reads.pace()), quorum,";
+    private static final String READ_QUORUM = "askingOrder(quorum.nodes(), reads.hedgeDelay()), quorum,";
     private static final String LIST_QUORUM = "return layout.isCoveredBy(holding, required);";
     private static final String STEP_QUORUM = "Quorum asked = lender == null ? all :";
     private static final String UNHEARD = "the coordinator must have missed the switch";
@@ -274,7 +274,7 @@ final class MoveMutants {
     private MoveMutants() {}
 
     private static String readingFrom(String quorum) {
-        return "askingOrder(" + quorum + ".nodes(), reads.pace()), " + quorum + ",";
+        return "askingOrder(" + quorum + ".nodes(), reads.hedgeDelay()), " + quorum + ",";
     }
 
     private static String presentOnlyIf(String step) {

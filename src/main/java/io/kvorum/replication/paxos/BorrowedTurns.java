@@ -4,9 +4,9 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.Silence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.version.HybridTimestamp;
@@ -41,7 +41,7 @@ final class BorrowedTurns {
     private final PaxosRound.Shared shared;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
-    private final Silence silence;
+    private final PeerSuspicion suspicion;
     /** The keys of which a round runs here in a borrowed turn. */
     private final Set<String> inUse = new HashSet<>();
 
@@ -55,11 +55,11 @@ final class BorrowedTurns {
     record Write(
             String key, Change proposal, QuorumLevel w, long deadlineNanos, HybridTimestamp above, boolean forwarded) {}
 
-    BorrowedTurns(PaxosRound.Shared shared, Supplier<Layout> layout, Silence silence) {
+    BorrowedTurns(PaxosRound.Shared shared, Supplier<Layout> layout, PeerSuspicion suspicion) {
         this.shared = shared;
         this.ports = shared.ports();
         this.layout = layout;
-        this.silence = silence;
+        this.suspicion = suspicion;
     }
 
     /** Whether all members know how to lend the turn of a busy key. */
@@ -77,8 +77,9 @@ final class BorrowedTurns {
             return Future.succeededFuture(true);
         }
         List<Future<Boolean>> answers = layout.get().ring().replicas(key).nodes().stream()
-                .filter(node -> !node.equals(shared.settings().self()) && !silence.isSilent(node))
-                .map(node -> silence.unlessSilent(node, shared.rounds().usesTurn(node, key))
+                .filter(node -> !node.equals(shared.settings().self()) && !suspicion.isSilent(node))
+                .map(node -> suspicion
+                        .unlessSilent(node, shared.rounds().usesTurn(node, key))
                         .map(told -> told.orElse(false))
                         .otherwise(false))
                 .toList();
@@ -127,7 +128,7 @@ final class BorrowedTurns {
     private List<String> answering(List<String> nodes, boolean busy) {
         int first = 0;
         while (first < nodes.size()
-                && (silence.isSilent(nodes.get(first))
+                && (suspicion.isSilent(nodes.get(first))
                         || ports.replicas().isSick(nodes.get(first))
                         || (!busy && ports.replicas().suspects(nodes.get(first))))) {
             first++;
@@ -142,7 +143,8 @@ final class BorrowedTurns {
                 return Future.succeededFuture(settled);
             }
             long halfTime = ports.nanosIn(ports.millisUntil(write.deadlineNanos()) / 2);
-            return silence.unlessSilent(home, shared.rounds().forwardRead(home, write.key(), halfTime))
+            return suspicion
+                    .unlessSilent(home, shared.rounds().forwardRead(home, write.key(), halfTime))
                     .map(told -> told.filter(state ->
                                     !write.proposal().changes(state.versioned().last()))
                             .orElse(null))
@@ -172,7 +174,7 @@ final class BorrowedTurns {
     private Future<ReadAnswer> queueAt(String home, Write write, List<String> others) {
         write.proposal().waitFor(Waits.Cause.KEY);
         Future<Void> lent = shared.rounds().borrowTurn(home, write.key(), write.deadlineNanos());
-        return silence.unlessSilent(home, lent.map(home)).transform((lender, failure) -> {
+        return suspicion.unlessSilent(home, lent.map(home)).transform((lender, failure) -> {
             if (failure == null && lender.isPresent()) {
                 return using(write, afterWait(write));
             }
@@ -198,7 +200,7 @@ final class BorrowedTurns {
     private void askUntilUnused(String key, Promise<Void> over) {
         isInUseElsewhere(key).onSuccess(used -> {
             if (used && !over.future().isComplete()) {
-                ports.scheduler().after(Silence.RECHECK_MILLIS, () -> askUntilUnused(key, over));
+                ports.scheduler().after(PeerSuspicion.RECHECK_MILLIS, () -> askUntilUnused(key, over));
             } else {
                 over.tryComplete();
             }

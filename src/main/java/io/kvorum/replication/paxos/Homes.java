@@ -3,8 +3,8 @@ package io.kvorum.replication.paxos;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.Silence;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.PreferenceList;
@@ -68,7 +68,7 @@ final class Homes {
                             + "; try again later"));
         }
         Promise<Void> due = Promise.promise();
-        ports.scheduler().after(Silence.RECHECK_MILLIS, due::complete);
+        ports.scheduler().after(PeerSuspicion.RECHECK_MILLIS, due::complete);
         return due.future().compose(now -> ofWrite(request, replicas));
     }
 

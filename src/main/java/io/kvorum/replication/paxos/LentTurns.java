@@ -1,8 +1,8 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.Silence;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class LentTurns {
         }
 
         private void checkLater() {
-            nextCheck = ports.scheduler().after(Silence.RECHECK_MILLIS, this::check);
+            nextCheck = ports.scheduler().after(PeerSuspicion.RECHECK_MILLIS, this::check);
         }
 
         private void check() {

@@ -8,9 +8,9 @@ import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Silence;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Members;
@@ -51,7 +51,7 @@ public final class Paxos implements Subsystem, TopologyListener {
         voters = new VoterMonitor(host, stored, rounds);
         gate = new VoteGate(voters, members.membership()::layout, members.readGate());
         KeyQueues queues = new KeyQueues(ports);
-        Silence silence = new Silence(ports);
+        PeerSuspicion suspicion = new PeerSuspicion(ports);
         lent = new LentTurns(queues, ports, this::isTurnInUseElsewhere);
         acceptor = new LocalAcceptor(gate, lent, rounds::take);
         HybridClock time =
@@ -60,8 +60,8 @@ public final class Paxos implements Subsystem, TopologyListener {
         Combining combining = new Combining(settings, ports, rounds, queues);
         PaxosRound.Shared shared = new PaxosRound.Shared(
                 settings, ports, rounds, members, gate, acceptor, queues, combining, hints, time, pauses);
-        borrowed = new BorrowedTurns(shared, layout, silence);
-        proposer = new Proposer(shared, layout, largeReads, silence, borrowed);
+        borrowed = new BorrowedTurns(shared, layout, suspicion);
+        proposer = new Proposer(shared, layout, largeReads, suspicion, borrowed);
     }
 
     private Future<Boolean> isTurnInUseElsewhere(String key) {

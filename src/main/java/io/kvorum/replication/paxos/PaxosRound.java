@@ -13,10 +13,10 @@ import io.kvorum.quorum.Vote;
 import io.kvorum.quorum.VoteTally;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Silence;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.request.Evidence;
@@ -401,7 +401,7 @@ final class PaxosRound {
 
     /** A round in a borrowed turn needs every replica that it asks. It has written nothing yet, so it can give up on a silent one. */
     private void checkForSilence(List<String> asked, long untilNanos) {
-        silenceCheck = ports.scheduler().after(Silence.RECHECK_MILLIS, () -> {
+        silenceCheck = ports.scheduler().after(PeerSuspicion.RECHECK_MILLIS, () -> {
             if (ports.isOver(untilNanos) || asked.stream().anyMatch(ports.replicas()::suspects)) {
                 answer.tryComplete(null);
             } else {

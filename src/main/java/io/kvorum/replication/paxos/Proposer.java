@@ -9,11 +9,11 @@ import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.PaxosCoordinator;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Silence;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.Waits;
@@ -45,7 +45,7 @@ public final class Proposer implements PaxosCoordinator {
     private final LargeReads largeReads;
     private final BatchRounds batches;
     private final Homes homes;
-    private final Silence silence;
+    private final PeerSuspicion suspicion;
     private final BorrowedTurns turns;
     /** Reads that this node coordinates wait here for each other, so that many of them make one look and one call to the key's home. */
     private final KeyQueues linearizableReads;
@@ -58,9 +58,9 @@ public final class Proposer implements PaxosCoordinator {
             PaxosRound.Shared shared,
             Supplier<Layout> layout,
             LargeReads largeReads,
-            Silence silence,
+            PeerSuspicion suspicion,
             BorrowedTurns turns) {
-        this.silence = silence;
+        this.suspicion = suspicion;
         this.turns = turns;
         this.shared = shared;
         this.settings = shared.settings();
@@ -109,7 +109,7 @@ public final class Proposer implements PaxosCoordinator {
 
     private String home(String key) {
         for (String node : layout.get().ring().replicas(key).nodes()) {
-            if (!silence.isSilent(node)) {
+            if (!suspicion.isSilent(node)) {
                 return node;
             }
         }
@@ -263,7 +263,8 @@ public final class Proposer implements PaxosCoordinator {
                         return readHere(key, deadlineNanos);
                     }
                     long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
-                    return silence.unlessSilent(home, shared.rounds().forwardRead(home, key, halfTime))
+                    return suspicion
+                            .unlessSilent(home, shared.rounds().forwardRead(home, key, halfTime))
                             .transform((told, failure) -> {
                                 if (failure != null) {
                                     return readHere(key, deadlineNanos);

@@ -9,7 +9,7 @@ import static io.kvorum.sim.moves.MoveScript.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.replication.Silence;
+import io.kvorum.replication.PeerSuspicion;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
@@ -55,7 +55,7 @@ class MoveRequestSchedulesTest {
         Future<WriteAnswer> write = client.write(1, key, "v", IF_ABSENT.with(RequestFields.ID, id));
         script.wish(1, 2, 3);
         script.until("the switch", () -> !script.topology(1).isNode("node4"));
-        script.pass(2 * Silence.RECHECK_MILLIS);
+        script.pass(2 * PeerSuspicion.RECHECK_MILLIS);
 
         assertThat(write.isComplete()).as("%s", write).isFalse();
     }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ReplicaPaceTest {
+class HedgeDelayTest {
     private static final long MOST = 1_000;
 
-    private final ReplicaPace pace = new ReplicaPace(MOST);
+    private final HedgeDelay hedgeDelay = new HedgeDelay(MOST);
 
     /** Times are remembered with four bits behind the first. */
     private static void isTwice(long millis, long patienceMillis) {
@@ -17,21 +17,21 @@ class ReplicaPaceTest {
 
     private void answers(String node, int count, long millis) {
         for (int i = 0; i < count; i++) {
-            pace.answered(node, TimeUnit.MILLISECONDS.toNanos(millis));
+            hedgeDelay.answered(node, TimeUnit.MILLISECONDS.toNanos(millis));
         }
     }
 
     @Test
     void nothing_is_late_before_anything_is_known() {
         answers("node2", 31, 900);
-        assertThat(pace.patienceMillis()).isEqualTo(Long.MAX_VALUE);
-        assertThat(pace.isSlow("node2")).isFalse();
+        assertThat(hedgeDelay.patienceMillis()).isEqualTo(Long.MAX_VALUE);
+        assertThat(hedgeDelay.isSlow("node2")).isFalse();
     }
 
     @Test
     void patience_is_twice_what_is_usual() {
         answers("node2", 256, 40);
-        isTwice(40, pace.patienceMillis());
+        isTwice(40, hedgeDelay.patienceMillis());
     }
 
     @Test
@@ -39,7 +39,7 @@ class ReplicaPaceTest {
         answers("node2", 246, 40);
         answers("node3", 2, 900);
         answers("node2", 8, 40);
-        isTwice(40, pace.patienceMillis());
+        isTwice(40, hedgeDelay.patienceMillis());
     }
 
     @Test
@@ -48,16 +48,16 @@ class ReplicaPaceTest {
         for (int i = 0; i < 256; i++) {
             answers("node2", 1, 70);
         }
-        isTwice(70, pace.patienceMillis());
+        isTwice(70, hedgeDelay.patienceMillis());
         answers("node2", 256, 10);
-        isTwice(10, pace.patienceMillis());
+        isTwice(10, hedgeDelay.patienceMillis());
     }
 
     @Test
     void patience_has_its_limits() {
         answers("node2", 64, 0);
-        assertThat(pace.patienceMillis()).isEqualTo(5);
-        ReplicaPace slow = new ReplicaPace(MOST);
+        assertThat(hedgeDelay.patienceMillis()).isEqualTo(5);
+        HedgeDelay slow = new HedgeDelay(MOST);
         for (int i = 0; i < 32; i++) {
             slow.answered("node2", TimeUnit.MILLISECONDS.toNanos(900));
         }
@@ -67,24 +67,24 @@ class ReplicaPaceTest {
     @Test
     void a_replica_is_slow_when_it_is_late_three_times_in_a_row_and_no_longer_once_it_is_in_time() {
         answers("node2", 64, 1);
-        pace.late("node3");
-        pace.late("node3");
-        assertThat(pace.isSlow("node3")).isFalse();
+        hedgeDelay.late("node3");
+        hedgeDelay.late("node3");
+        assertThat(hedgeDelay.isSlow("node3")).isFalse();
         answers("node3", 1, 1);
-        pace.late("node3");
-        pace.late("node3");
+        hedgeDelay.late("node3");
+        hedgeDelay.late("node3");
         answers("node3", 1, 500);
-        assertThat(pace.isSlow("node3")).isTrue();
-        assertThat(pace.isSlow("node2")).isFalse();
+        assertThat(hedgeDelay.isSlow("node3")).isTrue();
+        assertThat(hedgeDelay.isSlow("node2")).isFalse();
 
         answers("node3", 1, 1);
-        assertThat(pace.isSlow("node3")).isFalse();
+        assertThat(hedgeDelay.isSlow("node3")).isFalse();
     }
 
     @Test
     void what_a_slow_replica_takes_does_not_become_usual() {
         answers("node2", 256, 1);
         answers("node3", 1_000, 500);
-        assertThat(pace.patienceMillis()).isEqualTo(5);
+        assertThat(hedgeDelay.patienceMillis()).isEqualTo(5);
     }
 }

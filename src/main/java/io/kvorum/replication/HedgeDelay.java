@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @see <a href="https://research.google/pubs/the-tail-at-scale/">Dean and Barroso, The Tail at Scale: hedged requests</a>
  */
-final class ReplicaPace {
+final class HedgeDelay {
     /** Answers that "usual" is made of, and how many of them may come in before it is made again. */
     private static final int REMEMBERED = 256;
 
@@ -40,7 +40,7 @@ final class ReplicaPace {
     private long patienceMillis = Long.MAX_VALUE;
 
     /** @param mostMillis the most patience there ever is, once something is known */
-    ReplicaPace(long mostMillis) {
+    HedgeDelay(long mostMillis) {
         this.mostMillis = Math.max(LEAST_MILLIS, mostMillis);
     }
 

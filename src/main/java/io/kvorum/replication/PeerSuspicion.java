@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * suspicion is not enough: after a pause of this node, every peer looks silent until the answers have been read. Used on a
  * coordinator's loop.
  */
-public final class Silence {
+public final class PeerSuspicion {
     /** How often a waiting request asks again whether a node is suspected. */
     public static final long RECHECK_MILLIS = 20;
 
@@ -21,7 +21,7 @@ public final class Silence {
     private final ReplicationPorts ports;
     private final Map<String, Long> suspectedSinceNanos = new HashMap<>();
 
-    public Silence(ReplicationPorts ports) {
+    public PeerSuspicion(ReplicationPorts ports) {
         this.ports = ports;
     }
 
