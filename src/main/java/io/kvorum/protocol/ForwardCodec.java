@@ -9,8 +9,8 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.json.Utf8;
-import io.kvorum.request.Evidence;
 import io.kvorum.request.Operation;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestField.Place;
@@ -147,18 +147,18 @@ public final class ForwardCodec {
 
     /** The answer's body, without a newline at its end. */
     public static byte[] encodeAnswer(WriteAnswer answer) {
-        Evidence evidence = answer.evidence();
+        QuorumResult quorumResult = answer.quorumResult();
         byte[] head = JsonBytes.object(json -> {
             json.writeStringField("timestamp", answer.timestamp().toString());
-            json.writeNumberField("n", evidence.n());
-            json.writeNumberField("required", evidence.required());
-            json.writeNumberField("asked", evidence.asked());
+            json.writeNumberField("n", quorumResult.n());
+            json.writeNumberField("required", quorumResult.required());
+            json.writeNumberField("asked", quorumResult.asked());
             json.writeArrayFieldStart("nodes");
-            for (String node : evidence.nodes()) {
+            for (String node : quorumResult.nodes()) {
                 json.writeString(node);
             }
             json.writeEndArray();
-            json.writeBooleanField("strict", evidence.strict());
+            json.writeBooleanField("strict", quorumResult.strict());
         });
         byte[] line = Record.of(answer.key(), answer.versioned()).line();
         byte[] body = Arrays.copyOf(head, head.length + 1 + line.length);
@@ -199,12 +199,12 @@ public final class ForwardCodec {
 
     static byte[] encodeReadAnswer(ReadAnswer answer) {
         Versioned state = answer.versioned();
-        return encodeAnswer(new WriteAnswer(answer.key(), state, state.maxTimestamp(), answer.evidence()));
+        return encodeAnswer(new WriteAnswer(answer.key(), state, state.maxTimestamp(), answer.quorumResult()));
     }
 
     static ReadAnswer decodeReadAnswer(String key, byte[] body) throws MalformedRecordException {
         WriteAnswer answer = decodeAnswer(key, body);
-        return new ReadAnswer(key, answer.versioned(), answer.evidence());
+        return new ReadAnswer(key, answer.versioned(), answer.quorumResult());
     }
 
     private static WriteAnswer readHead(Record record, byte[] body, int length) throws MalformedRecordException {
@@ -223,10 +223,11 @@ public final class ForwardCodec {
             }
             StrictJson.field(json, "strict");
             json.nextToken();
-            Evidence evidence = new Evidence(n, required, asked, List.copyOf(nodes), json.getBooleanValue());
+            QuorumResult quorumResult =
+                    new QuorumResult(n, required, asked, List.copyOf(nodes), json.getBooleanValue());
             StrictJson.expect(json.nextToken(), JsonToken.END_OBJECT);
             StrictJson.expect(json.nextToken(), null);
-            return new WriteAnswer(record.key(), record.versioned(), timestamp, evidence);
+            return new WriteAnswer(record.key(), record.versioned(), timestamp, quorumResult);
         } catch (IOException | IllegalArgumentException | KvorumException e) {
             throw MalformedRecordException.content(StrictJson.reason(e) + " (line 1)");
         }

@@ -164,7 +164,7 @@ public final class Forwarder {
         private void succeeded(WriteAnswer written, long sentNanos) {
             typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
             if (own != null) {
-                own.succeeded(written.timestamp(), written.evidence());
+                own.succeeded(written.timestamp(), written.quorumResult());
             }
             answer.complete(written);
         }

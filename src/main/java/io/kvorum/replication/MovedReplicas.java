@@ -7,7 +7,7 @@ import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
 import io.kvorum.quorum.WriteTally;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.text.ListFormat;
@@ -95,7 +95,8 @@ final class MovedReplicas {
                     met.key(),
                     met.versioned(),
                     met.timestamp(),
-                    new Evidence(spec.n(), quorum.required(), tally.replicas().size(), tally.ackedBy(), strict)));
+                    new QuorumResult(
+                            spec.n(), quorum.required(), tally.replicas().size(), tally.ackedBy(), strict)));
         } else if (tally.verdict() == Verdict.IMPOSSIBLE) {
             unknown();
         }

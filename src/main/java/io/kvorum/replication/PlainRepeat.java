@@ -136,7 +136,7 @@ final class PlainRepeat {
         Attributes beside = request.expiry() == null
                 ? request.attributes()
                 : request.expiry().beside(request.attributes(), nowMillis);
-        return WriteAnswer.replacedAtOnce(request.key(), request.value(), beside, timestamp, met.evidence())
+        return WriteAnswer.replacedAtOnce(request.key(), request.value(), beside, timestamp, met.quorumResult())
                 .shownAt(nowMillis);
     }
 }

@@ -8,7 +8,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.ReadTally;
 import io.kvorum.quorum.RepairPlan;
 import io.kvorum.quorum.Verdict;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.Waits;
@@ -303,7 +303,7 @@ final class ReadCoordination {
         QuorumSpec spec = layout.spec();
         boolean strict = QuorumSpec.isStrict(spec.n(), spec.w(), required);
         ReadAnswer met = new ReadAnswer(
-                request.key(), tally.merged(), new Evidence(spec.n(), required, asked, tally.answeredBy(), strict));
+                request.key(), tally.merged(), new QuorumResult(spec.n(), required, asked, tally.answeredBy(), strict));
         // A read that need not meet the writes may go back anyway; it must work when fewer than W replicas are left.
         if (strict
                 && (settings.repair() == RepairMode.BLOCKING || observer != null)

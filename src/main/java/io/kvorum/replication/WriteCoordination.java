@@ -8,7 +8,7 @@ import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
 import io.kvorum.quorum.WriteTally;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -190,13 +190,13 @@ final class WriteCoordination {
 
     /** The write as it was minted, with the acks so far. */
     WriteAnswer answer() {
-        Evidence evidence = new Evidence(
+        QuorumResult quorumResult = new QuorumResult(
                 spec.n(),
                 required,
                 replicas.size(),
                 tally.ackedBy(),
                 QuorumSpec.isStrict(spec.n(), required, spec.r()));
-        return new WriteAnswer(request.key(), minted.record().versioned(), minted.timestamp(), evidence);
+        return new WriteAnswer(request.key(), minted.record().versioned(), minted.timestamp(), quorumResult);
     }
 
     private void expired() {

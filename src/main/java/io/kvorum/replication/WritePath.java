@@ -267,7 +267,7 @@ final class WritePath {
         return sendAgain(
                 request,
                 met,
-                inForce.version() == asOf.version() ? met.evidence().nodes() : List.of());
+                inForce.version() == asOf.version() ? met.quorumResult().nodes() : List.of());
     }
 
     private Future<WriteAnswer> sendAgain(WriteRequest request, WriteAnswer written, List<String> acked) {

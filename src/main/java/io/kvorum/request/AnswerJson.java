@@ -51,12 +51,18 @@ public final class AnswerJson {
     private static final int MOST_EVIDENCE = 1_000;
 
     /** @param verb what the nodes have done */
-    private record Shown(Evidence evidence, String verb) {
+    private record Shown(QuorumResult quorumResult, String verb) {
         /** The same, whatever becomes of the list in it. */
         Shown kept() {
-            List<String> kept = List.copyOf(evidence.nodes());
+            List<String> kept = List.copyOf(quorumResult.nodes());
             return new Shown(
-                    new Evidence(evidence.n(), evidence.required(), evidence.asked(), kept, evidence.strict()), verb);
+                    new QuorumResult(
+                            quorumResult.n(),
+                            quorumResult.required(),
+                            quorumResult.asked(),
+                            kept,
+                            quorumResult.strict()),
+                    verb);
         }
     }
 
@@ -120,7 +126,7 @@ public final class AnswerJson {
         if (only != null) {
             putTimestamp(json, only.timestamp());
         }
-        return end(json, context, etag, new Shown(answer.evidence(), ANSWERED));
+        return end(json, context, etag, new Shown(answer.quorumResult(), ANSWERED));
     }
 
     /** The line that precedes the key's only value in the {@link DetachedForm}. */
@@ -135,7 +141,7 @@ public final class AnswerJson {
         putExpires(json, only.expiresMillis());
         putClock(json, answer.versioned().context());
         putTimestamp(json, only.timestamp());
-        return end(json, context, null, new Shown(answer.evidence(), ANSWERED));
+        return end(json, context, null, new Shown(answer.quorumResult(), ANSWERED));
     }
 
     /**
@@ -146,7 +152,7 @@ public final class AnswerJson {
     public static byte[] absent(ReadAnswer answer, String context) {
         PlainJson json = begin(answer.key(), 0);
         json.putMember("found", false);
-        return end(json, context, null, new Shown(answer.evidence(), ANSWERED));
+        return end(json, context, null, new Shown(answer.quorumResult(), ANSWERED));
     }
 
     /**
@@ -156,7 +162,7 @@ public final class AnswerJson {
      */
     public static KvorumException notFound(ReadAnswer answer, String context) {
         Map<String, Object> facts = new TreeMap<>();
-        facts.put("replicas", evidence(answer.evidence()));
+        facts.put("replicas", quorumResult(answer.quorumResult()));
         if (context != null) {
             facts.put("context", context);
         }
@@ -189,14 +195,14 @@ public final class AnswerJson {
     }
 
     /** What a read's answer rests on, as facts of a problem document. */
-    private static Map<String, Object> evidence(Evidence evidence) {
+    private static Map<String, Object> quorumResult(QuorumResult quorumResult) {
         Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("n", evidence.n());
-        facts.put("required", evidence.required());
-        facts.put("asked", evidence.asked());
-        facts.put("answered", evidence.nodes().size());
-        facts.put("answeredBy", evidence.nodes());
-        facts.put("strict", evidence.strict());
+        facts.put("n", quorumResult.n());
+        facts.put("required", quorumResult.required());
+        facts.put("asked", quorumResult.asked());
+        facts.put("answered", quorumResult.nodes().size());
+        facts.put("answeredBy", quorumResult.nodes());
+        facts.put("strict", quorumResult.strict());
         return facts;
     }
 
@@ -241,7 +247,7 @@ public final class AnswerJson {
         }
         putClock(json, answer.versioned().context());
         putTimestamp(json, answer.timestamp());
-        return end(json, context, etag, new Shown(answer.evidence(), ACKED));
+        return end(json, context, etag, new Shown(answer.quorumResult(), ACKED));
     }
 
     private static int room(List<Sibling> siblings) {
@@ -330,7 +336,7 @@ public final class AnswerJson {
     private static byte[] encoded(Shown shown) {
         byte[] known = EVIDENCE.get(shown);
         if (known == null) {
-            known = encode(shown.evidence(), shown.verb());
+            known = encode(shown.quorumResult(), shown.verb());
             if (EVIDENCE.size() < MOST_EVIDENCE) {
                 EVIDENCE.put(shown.kept(), known);
             }
@@ -338,18 +344,18 @@ public final class AnswerJson {
         return known;
     }
 
-    private static byte[] encode(Evidence evidence, String verb) {
+    private static byte[] encode(QuorumResult quorumResult, String verb) {
         return JsonBytes.object(json -> {
-            json.writeNumberField("n", evidence.n());
-            json.writeNumberField("required", evidence.required());
-            json.writeNumberField("asked", evidence.asked());
-            json.writeNumberField(verb, evidence.nodes().size());
+            json.writeNumberField("n", quorumResult.n());
+            json.writeNumberField("required", quorumResult.required());
+            json.writeNumberField("asked", quorumResult.asked());
+            json.writeNumberField(verb, quorumResult.nodes().size());
             json.writeArrayFieldStart(verb + "By");
-            for (String node : evidence.nodes()) {
+            for (String node : quorumResult.nodes()) {
                 json.writeString(node);
             }
             json.writeEndArray();
-            json.writeBooleanField("strict", evidence.strict());
+            json.writeBooleanField("strict", quorumResult.strict());
         });
     }
 

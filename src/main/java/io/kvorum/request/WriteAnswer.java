@@ -15,18 +15,22 @@ import java.util.List;
  * @param versioned the state that the write made, siblings included. That of a take shows the deleted value in place of the tombstone
  * @param timestamp of the write itself
  */
-public record WriteAnswer(String key, Versioned versioned, HybridTimestamp timestamp, Evidence evidence) {
+public record WriteAnswer(String key, Versioned versioned, HybridTimestamp timestamp, QuorumResult quorumResult) {
     /** For a write that a later one has replaced already. It shows its own value, under an ETag that no value ever has. */
     public static WriteAnswer replacedAtOnce(
-            String key, Value valueOrNull, Attributes attributes, HybridTimestamp timestamp, Evidence evidence) {
+            String key,
+            Value valueOrNull,
+            Attributes attributes,
+            HybridTimestamp timestamp,
+            QuorumResult quorumResult) {
         Sibling own = new Sibling(Dot.NONE, timestamp, valueOrNull, attributes);
-        return new WriteAnswer(key, Versioned.of(VectorClock.of(Dot.NONE), List.of(own)), timestamp, evidence);
+        return new WriteAnswer(key, Versioned.of(VectorClock.of(Dot.NONE), List.of(own)), timestamp, quorumResult);
     }
 
     /** The same as a client is shown it at this time, see {@link Versioned#shownAt}. */
     public WriteAnswer shownAt(long nowMillis) {
         return versioned.hasExpired(nowMillis)
-                ? new WriteAnswer(key, versioned.shownAt(nowMillis), timestamp, evidence)
+                ? new WriteAnswer(key, versioned.shownAt(nowMillis), timestamp, quorumResult)
                 : this;
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.bench;
 
 import io.kvorum.request.AnswerJson;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.version.ContextToken;
@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class AnswerBenchmark {
-    private static final Evidence EVIDENCE = new Evidence(3, 2, 2, List.of("node1", "node2"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 2, List.of("node1", "node2"), true);
 
     private final Record record = Samples.record("user:1000042", Samples.value("text", 100));
     private final ReadAnswer read = new ReadAnswer(record.key(), record.versioned(), EVIDENCE);

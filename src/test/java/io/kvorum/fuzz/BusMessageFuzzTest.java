@@ -13,7 +13,7 @@ import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.Abandonment;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Messages that any verticle may send over the event bus. */
 @ExtendWith(VertxExtension.class)
 class BusMessageFuzzTest {
-    private static final Evidence EVIDENCE = new Evidence(1, 1, 1, List.of("node1"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(1, 1, 1, List.of("node1"), true);
     private static final Set<FailureCode> REFUSALS = Set.of(
             FailureCode.INVALID_REQUEST,
             FailureCode.INVALID_KEY,

@@ -7,7 +7,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.fuzz.Input.Origin;
 import io.kvorum.protocol.ForwardCodec;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
@@ -184,8 +184,9 @@ class ForwardFuzzTest {
                 Versioned state = RandomRecords.versioned(random);
                 records.add(RecordCodec.encode(KEY, state));
                 List<String> nodes = List.of("node1", "node2", "node3").subList(0, random.nextInt(4));
-                Evidence evidence = new Evidence(3, 1 + random.nextInt(3), 3, nodes, random.nextBoolean());
-                byte[] body = ForwardCodec.encodeAnswer(new WriteAnswer(KEY, state, state.maxTimestamp(), evidence));
+                QuorumResult quorumResult = new QuorumResult(3, 1 + random.nextInt(3), 3, nodes, random.nextBoolean());
+                byte[] body =
+                        ForwardCodec.encodeAnswer(new WriteAnswer(KEY, state, state.maxTimestamp(), quorumResult));
                 heads.add(Arrays.copyOf(body, newline(body)));
             }
             headChanges = new Changes(heads);
@@ -231,13 +232,13 @@ class ForwardFuzzTest {
                 Verify.that(node.isTextual(), "a node is named by a text");
                 nodes.add(node.textValue());
             }
-            Evidence evidence = new Evidence(
+            QuorumResult quorumResult = new QuorumResult(
                     head.get("n").intValue(),
                     head.get("required").intValue(),
                     head.get("asked").intValue(),
                     nodes,
                     head.get("strict").booleanValue());
-            Verify.equal(answer.evidence(), evidence);
+            Verify.equal(answer.quorumResult(), quorumResult);
             Verify.equal(
                     answer.timestamp(),
                     HybridTimestamp.parse(head.get("timestamp").textValue()));

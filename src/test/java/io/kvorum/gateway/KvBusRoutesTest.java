@@ -12,8 +12,8 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.request.Evidence;
 import io.kvorum.request.Operation;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class KvBusRoutesTest {
     private static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
-    private static final Evidence EVIDENCE = new Evidence(3, 2, 2, List.of("node1", "node2"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 2, List.of("node1", "node2"), true);
     private static Vertx vertx;
     private static volatile Function<Object, Future<?>> coordinator;
     private static volatile Object asked;

@@ -16,7 +16,7 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.ETags;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
@@ -67,8 +67,8 @@ class WatchGatewayTest {
         public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
             if (question instanceof Read read) {
                 reads.add(read.request());
-                Evidence evidence = new Evidence(1, 1, 1, List.of("node1"), true);
-                return (Future<A>) Future.succeededFuture(new ReadAnswer(read.key(), stored, evidence));
+                QuorumResult quorumResult = new QuorumResult(1, 1, 1, List.of("node1"), true);
+                return (Future<A>) Future.succeededFuture(new ReadAnswer(read.key(), stored, quorumResult));
             }
             return (Future<A>) protocol.answer(question);
         }

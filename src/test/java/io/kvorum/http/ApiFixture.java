@@ -27,7 +27,7 @@ import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
@@ -245,8 +245,8 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return type.cast(last);
     }
 
-    public static Evidence evidence() {
-        return new Evidence(3, 2, 2, List.of("node1", "node2"), true);
+    public static QuorumResult quorumResult() {
+        return new QuorumResult(3, 2, 2, List.of("node1", "node2"), true);
     }
 
     public static Sibling sibling(String actor, long counter, Value value) {
@@ -266,11 +266,11 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     }
 
     public static ReadAnswer read(String key, Versioned versioned) {
-        return new ReadAnswer(key, versioned, evidence());
+        return new ReadAnswer(key, versioned, quorumResult());
     }
 
     public static WriteAnswer written(String key, Versioned versioned) {
-        return new WriteAnswer(key, versioned, TIME, evidence());
+        return new WriteAnswer(key, versioned, TIME, quorumResult());
     }
 
     public ClusterView view() {

@@ -9,7 +9,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
@@ -125,7 +125,8 @@ class ForwardCodecTest {
 
     @Test
     void answers_arrive_as_they_were_sent() throws MalformedRecordException {
-        WriteAnswer answer = new WriteAnswer("k", STATE, TIME, new Evidence(3, 2, 3, List.of("node2", "node1"), false));
+        WriteAnswer answer =
+                new WriteAnswer("k", STATE, TIME, new QuorumResult(3, 2, 3, List.of("node2", "node1"), false));
         byte[] body = ForwardCodec.encodeAnswer(answer);
         assertThat(ForwardCodec.decodeAnswer("k", body)).isEqualTo(answer);
         byte[] withNewline = Arrays.copyOf(body, body.length + 1);
@@ -135,7 +136,7 @@ class ForwardCodecTest {
 
     @Test
     void an_answer_that_was_cut_or_is_for_another_key_is_refused() {
-        WriteAnswer answer = new WriteAnswer("k", STATE, TIME, new Evidence(1, 1, 1, List.of("node1"), true));
+        WriteAnswer answer = new WriteAnswer("k", STATE, TIME, new QuorumResult(1, 1, 1, List.of("node1"), true));
         byte[] body = ForwardCodec.encodeAnswer(answer);
         for (int length = 0; length < body.length; length++) {
             byte[] cut = Arrays.copyOf(body, length);
@@ -174,7 +175,7 @@ class ForwardCodecTest {
     void an_answer_whose_first_line_is_not_plainly_one_is_refused(String part, String instead) throws Exception {
         String line = new String(Record.of("k", STATE).line(), UTF_8);
         assertThat(ForwardCodec.decodeAnswer("k", (HEAD + "\n" + line).getBytes(UTF_8))
-                        .evidence()
+                        .quorumResult()
                         .nodes())
                 .containsExactly("a");
         byte[] other = (HEAD.replace(part, instead.strip()) + "\n" + line).getBytes(UTF_8);

@@ -34,7 +34,7 @@ import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.replication.transfer.TransferRequest;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Placement;
@@ -181,7 +181,7 @@ class CallFormsTest {
                 RECORD.key(),
                 RECORD.versioned(),
                 RECORD.versioned().maxTimestamp(),
-                new Evidence(3, 2, 3, List.of("node2", "node1"), true));
+                new QuorumResult(3, 2, 3, List.of("node2", "node1"), true));
         String answer = "{\"timestamp\":\"1763846033123.00000\",\"n\":3,\"required\":2,\"asked\":3,"
                 + "\"nodes\":[\"node2\",\"node1\"],\"strict\":true}\n" + LINE;
         assertThat(text(ForwardCodec.encodeAnswer(answered))).isEqualTo(answer);

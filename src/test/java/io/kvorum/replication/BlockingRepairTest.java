@@ -101,7 +101,7 @@ class BlockingRepairTest {
         all.replicas.answer("node2", recent);
         all.replicas.answer("node3", recent);
 
-        assertThat(read.result().evidence().nodes()).containsExactly("node1");
+        assertThat(read.result().quorumResult().nodes()).containsExactly("node1");
         assertThat(all.replicas.storedAt()).isEmpty();
     }
 
@@ -124,7 +124,7 @@ class BlockingRepairTest {
         Future<ReadAnswer> read = node.read(QuorumLevel.ONE);
         node.replicas.answer("node1", recent);
         assertThat(Versions.text(read.result().versioned())).isEqualTo("recent");
-        assertThat(read.result().evidence().strict()).isFalse();
+        assertThat(read.result().quorumResult().strict()).isFalse();
 
         node.replicas.answer("node2", old);
         node.replicas.answer("node3", recent);

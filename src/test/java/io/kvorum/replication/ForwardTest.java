@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.HybridTimestamp;
@@ -26,7 +26,7 @@ class ForwardTest {
     void node_that_is_no_replica_forwards_to_the_first_replica_and_hands_its_answer_on() {
         Future<WriteAnswer> write = node4.write();
         WriteAnswer answer = new WriteAnswer(
-                node4.key, Versioned.empty(), HybridTimestamp.ZERO, new Evidence(3, 2, 3, List.of("node1"), true));
+                node4.key, Versioned.empty(), HybridTimestamp.ZERO, new QuorumResult(3, 2, 3, List.of("node1"), true));
         node4.replicas.answerForward(answer);
 
         assertThat(write.result()).isSameAs(answer);
@@ -99,7 +99,7 @@ class ForwardTest {
         node1.replicas.failForward(refusal);
         assertThat(node1.replicas.forwardedTo()).containsExactly("node2", "node3");
         WriteAnswer answer = new WriteAnswer(
-                node1.key, Versioned.empty(), HybridTimestamp.ZERO, new Evidence(3, 2, 3, List.of("node3"), true));
+                node1.key, Versioned.empty(), HybridTimestamp.ZERO, new QuorumResult(3, 2, 3, List.of("node3"), true));
         node1.replicas.answerForward(answer);
         assertThat(deleted.result()).isSameAs(answer);
     }

@@ -69,7 +69,7 @@ class MovedReplicasTest {
         ring = after;
         replicas.selfIsDurable();
         replicas.ack("node2");
-        assertThat(write.result().evidence().nodes()).containsExactly("node1", "node2");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node2");
     }
 
     @Test
@@ -80,7 +80,7 @@ class MovedReplicasTest {
         replicas.ack("node3");
         assertThat(write.isComplete()).isFalse();
         replicas.ack("node4");
-        assertThat(write.result().evidence().nodes()).containsExactly("node4", "node1");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node4", "node1");
         assertThat(time.timers()).isZero();
     }
 
@@ -92,7 +92,7 @@ class MovedReplicasTest {
         replicas.ack("node3");
         replicas.failStore("node1", FailureCode.DISK_FULL);
         replicas.ack("node4");
-        assertThat(write.result().evidence().nodes()).containsExactly("node4", "node2");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node4", "node2");
         assertThat(hintedHandoff.waiting("node1")).isEqualTo(1);
     }
 

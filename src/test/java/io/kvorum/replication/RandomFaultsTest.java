@@ -127,7 +127,7 @@ class RandomFaultsTest {
             answer.onSuccess(done -> write.acknowledged(
                     done.versioned().context(),
                     done.timestamp(),
-                    done.evidence().nodes(),
+                    done.quorumResult().nodes(),
                     true));
             answer.onFailure(failure -> {
                 if (outcome(failure) == Outcome.NOT_APPLIED) {

@@ -10,7 +10,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.ManualReplicas.Call;
@@ -39,7 +39,7 @@ class ReadCoordinationTest {
         node.replicas.answer("node2", recent);
 
         assertThat(Versions.text(read.result().versioned())).isEqualTo("recent");
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 2, 2, List.of("node1", "node2"), true));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
         assertThat(node.time.timers()).isZero();
         assertThat(node.events.all()).containsExactly("READ MET");
@@ -96,7 +96,7 @@ class ReadCoordinationTest {
         assertThat(node.replicas.fetchedFrom()).containsExactly("node2");
         node.replicas.answer("node2", recent);
 
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 2, 2, List.of("node1", "node2"), true));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
     }
 
     @Test
@@ -123,7 +123,7 @@ class ReadCoordinationTest {
         assertThat(node.replicas.fetches()).extracting(Call::node).containsExactly("node2");
         assertThat(node.replicas.fetches().get(0).item().held()).isEqualTo(known.held());
         node.replicas.answer("node2", recent);
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 2, 2, List.of("node1", "node2"), true));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
     }
 
     @Test
@@ -228,7 +228,7 @@ class ReadCoordinationTest {
         assertThat(read.isComplete()).isFalse();
         node.replicas.answer("node1", recent);
 
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 2, 3, List.of("node1", "node3"), true));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
     }
 
     @Test
@@ -329,7 +329,7 @@ class ReadCoordinationTest {
         node.replicas.answer("node3", null);
 
         assertThat(read.result().versioned().isEmpty()).isTrue();
-        assertThat(read.result().evidence().nodes()).containsExactly("node1", "node3");
+        assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node3");
         assertThat(node.replicas.storedAt()).isEmpty();
     }
 
@@ -360,7 +360,7 @@ class ReadCoordinationTest {
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1");
         node.replicas.answer("node1", old);
 
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 1, 1, List.of("node1"), false));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 1, 1, List.of("node1"), false));
         assertThat(failure(node.read(QuorumLevel.of(4)))).isEqualTo(FailureCode.INVALID_QUORUM);
     }
 
@@ -399,7 +399,7 @@ class ReadCoordinationTest {
         node.replicas.answerAtOnce("node3", old);
         Future<ReadAnswer> read = node.read();
 
-        assertThat(read.result().evidence().nodes()).containsExactly("node1", "node2");
+        assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node2");
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
         assertThat(node.time.timers()).isZero();
     }
@@ -448,7 +448,7 @@ class ReadCoordinationTest {
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
         node.replicas.answer("node3", recent);
 
-        assertThat(read.result().evidence()).isEqualTo(new Evidence(3, 2, 3, List.of("node1", "node3"), true));
+        assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
         assertThat(node.time.timers()).isZero();
         assertThat(node.events.all()).containsExactly("hedged node2", "READ MET");
     }
@@ -461,7 +461,7 @@ class ReadCoordinationTest {
         node.time.advance(10);
         node.replicas.answer("node2", recent);
 
-        assertThat(read.result().evidence().nodes()).containsExactly("node1", "node2");
+        assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node2");
     }
 
     @Test

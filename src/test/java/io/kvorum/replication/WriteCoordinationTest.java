@@ -12,7 +12,7 @@ import io.kvorum.failure.Outcome;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.request.Abandonment;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.testing.NoPaxos;
@@ -33,7 +33,7 @@ class WriteCoordinationTest {
 
         node.replicas.selfIsDurable();
 
-        assertThat(write.result().evidence()).isEqualTo(new Evidence(3, 2, 3, List.of("node1", "node3"), true));
+        assertThat(write.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
         assertThat(write.result().key()).isEqualTo(node.key);
         assertThat(node.events.all()).containsExactly("WRITE MET");
         assertThat(node.time.timers()).isZero();
@@ -67,7 +67,7 @@ class WriteCoordinationTest {
         node.replicas.ack("node2");
         node.replicas.ack("node3");
 
-        assertThat(write.result().evidence().nodes()).containsExactly("node2", "node3");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node2", "node3");
     }
 
     @Test
@@ -79,7 +79,7 @@ class WriteCoordinationTest {
         node.replicas.ack("node2");
         node.replicas.failStore("node3", FailureCode.OUTCOME_UNKNOWN);
 
-        assertThat(write.result().evidence().nodes()).containsExactly("node1");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node1");
         assertThat(node.hintedHandoff.waiting("node2")).isZero();
         assertThat(node.hintedHandoff.waiting("node3")).isEqualTo(1);
     }
@@ -294,7 +294,7 @@ class WriteCoordinationTest {
         node.replicas.selfIsDurable();
         node.replicas.ack("node3");
 
-        assertThat(write.result().evidence().nodes()).containsExactly("node1", "node3");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node3");
         assertThat(node.hintedHandoff.waiting("node2")).isEqualTo(1);
     }
 
@@ -303,8 +303,8 @@ class WriteCoordinationTest {
         Future<WriteAnswer> write = node.write(QuorumLevel.ONE);
         node.replicas.selfIsDurable();
 
-        assertThat(write.result().evidence().required()).isEqualTo(1);
-        assertThat(write.result().evidence().strict()).isFalse();
+        assertThat(write.result().quorumResult().required()).isEqualTo(1);
+        assertThat(write.result().quorumResult().strict()).isFalse();
         assertThat(failure(node.write(QuorumLevel.of(4)))).isEqualTo(FailureCode.INVALID_QUORUM);
         assertThat(failure(node.write(QuorumLevel.of(0)))).isEqualTo(FailureCode.INVALID_QUORUM);
     }
@@ -317,9 +317,9 @@ class WriteCoordinationTest {
         assertThat(write.isComplete()).isFalse();
         two.replicas.ack("node2");
 
-        Evidence evidence = write.result().evidence();
-        assertThat(evidence.n()).isEqualTo(3);
-        assertThat(evidence.asked()).isEqualTo(2);
+        QuorumResult quorumResult = write.result().quorumResult();
+        assertThat(quorumResult.n()).isEqualTo(3);
+        assertThat(quorumResult.asked()).isEqualTo(2);
     }
 
     @Test

@@ -52,7 +52,7 @@ class WriteFanOutTest {
     void the_third_copy_follows_the_answer_although_no_further_write_comes() {
         Future<WriteAnswer> write = writeInOneTurn(1).get(0);
         node.replicas.ack("node2");
-        assertThat(write.result().evidence().nodes()).containsExactly("node1", "node2");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node2");
 
         node.time.advance(DeferredCalls.LONGEST_MILLIS);
 
@@ -89,7 +89,7 @@ class WriteFanOutTest {
 
         node.time.advance(DeferredCalls.LONGEST_MILLIS);
 
-        assertThat(write.result().evidence().nodes()).containsExactly("node1", "node3");
+        assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node3");
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Answers are written by hand. Jackson reads each, finds the values in it, and writes the same bytes again. */
 class AnswerSpellingTest {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 3, List.of("node1", "node2"), true);
 
     @Test
     void answers_are_to_the_byte_what_the_generator_writes() {

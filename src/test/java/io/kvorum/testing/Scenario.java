@@ -4,7 +4,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.RepairMode;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.version.ConflictPolicy;
@@ -216,7 +216,7 @@ public final class Scenario {
                 cluster.write(command.after("at"), key(command.word(1)), text, context(command), command.level("w")));
         return write.failed()
                 ? shown(write.cause())
-                : "ok" + evidence("acked", write.result().evidence(), expected);
+                : "ok" + quorumResult("acked", write.result().quorumResult(), expected);
     }
 
     private String read(Command command, String expected) {
@@ -230,20 +230,20 @@ public final class Scenario {
             contexts.put(command.options().get("keep"), ContextToken.of(versioned));
         }
         String values = versioned.values().isEmpty() ? "not found" : shown(versioned);
-        return values + evidence("answered", read.result().evidence(), expected);
+        return values + quorumResult("answered", read.result().quorumResult(), expected);
     }
 
     /** Just the facts that the script asks for, in the order in which it does. */
-    private static String evidence(String counted, Evidence evidence, String expected) {
+    private static String quorumResult(String counted, QuorumResult quorumResult, String expected) {
         StringBuilder shown = new StringBuilder();
         for (String name : Command.of(expected).options().keySet()) {
             Object value = name.equals(counted)
-                    ? evidence.nodes().size()
+                    ? quorumResult.nodes().size()
                     : switch (name) {
-                        case "by" -> String.join(",", new TreeSet<>(evidence.nodes()));
-                        case "asked" -> evidence.asked();
-                        case "required" -> evidence.required();
-                        case "strict" -> evidence.strict();
+                        case "by" -> String.join(",", new TreeSet<>(quorumResult.nodes()));
+                        case "asked" -> quorumResult.asked();
+                        case "required" -> quorumResult.required();
+                        case "strict" -> quorumResult.strict();
                         default -> throw new IllegalArgumentException("the evidence has no " + name);
                     };
             shown.append(' ').append(name).append('=').append(value);

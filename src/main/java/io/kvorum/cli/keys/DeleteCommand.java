@@ -132,7 +132,7 @@ public final class DeleteCommand extends ClientCommand {
                 .println(
                         output.json()
                                 ? result.answer().encodePrettily()
-                                : "deleted" + Evidence.acknowledged(result.replicas()));
+                                : "deleted" + QuorumText.acknowledged(result.replicas()));
     }
 
     private void deleteMany(List<String> keys, DeleteOptions options) {

@@ -66,7 +66,7 @@ public final class ExpireCommand extends ClientCommand {
                         output.json()
                                 ? result.answer().encodePrettily()
                                 : "kept" + (result.expires() == null ? " with no expiry" : until(result))
-                                        + Evidence.acknowledged(result.replicas()));
+                                        + QuorumText.acknowledged(result.replicas()));
     }
 
     /** Until when the value stands, if it ends. */

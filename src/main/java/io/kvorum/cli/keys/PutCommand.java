@@ -131,7 +131,7 @@ public final class PutCommand extends ClientCommand {
                 .println(
                         output.json()
                                 ? result.answer().encodePrettily()
-                                : "stored" + ExpireCommand.until(result) + Evidence.acknowledged(result.replicas()));
+                                : "stored" + ExpireCommand.until(result) + QuorumText.acknowledged(result.replicas()));
     }
 
     private PutOptions withTtl(PutOptions options) {

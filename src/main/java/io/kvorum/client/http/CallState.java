@@ -9,7 +9,7 @@ import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.ReplacedWrites;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite;
 import io.kvorum.request.retry.RetryableWrite.Next;
@@ -98,11 +98,12 @@ public final class CallState {
         // Only a write with an id is known to come from a node whose timestamps this client can read.
         retryable.succeeded(
                 timestamp != null && retryable.canRepeat() ? HybridTimestamp.parse(timestamp) : HybridTimestamp.ZERO,
-                replicas == null ? null : evidence(replicas));
+                replicas == null ? null : quorumResult(replicas));
     }
 
-    private static Evidence evidence(Replicas replicas) {
-        return new Evidence(replicas.n(), replicas.required(), replicas.asked(), replicas.names(), replicas.strict());
+    private static QuorumResult quorumResult(Replicas replicas) {
+        return new QuorumResult(
+                replicas.n(), replicas.required(), replicas.asked(), replicas.names(), replicas.strict());
     }
 
     public Next failed(KvClientException failure, boolean repeatable) {

@@ -76,7 +76,8 @@ final class AddBatch {
                 Versioned state = showing(decided, verdict.made()).versioned();
                 verdict.add()
                         .answer()
-                        .tryComplete(new WriteAnswer(decided.key(), state, state.maxTimestamp(), decided.evidence()));
+                        .tryComplete(
+                                new WriteAnswer(decided.key(), state, state.maxTimestamp(), decided.quorumResult()));
             }
         }
     }
@@ -86,7 +87,7 @@ final class AddBatch {
         return new ReadAnswer(
                 decided.key(),
                 valueOrNull == null ? Versioned.empty() : state.afterRound(state.maxTimestamp(), valueOrNull),
-                decided.evidence());
+                decided.quorumResult());
     }
 
     /** Answers all adds, once a majority holds a state that none of them changes. */

@@ -19,7 +19,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoteGate;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.text.ListFormat;
@@ -493,13 +493,13 @@ final class PaxosRound {
     }
 
     private void end(Versioned state, VoteTally votes) {
-        Evidence evidence = new Evidence(
+        QuorumResult quorumResult = new QuorumResult(
                 electorate.layout().spec().n(),
                 votes.required(),
                 electorate.nodes().size(),
                 votes.agreed(),
                 true);
-        answer.tryComplete(new ReadAnswer(key, state, evidence));
+        answer.tryComplete(new ReadAnswer(key, state, quorumResult));
     }
 
     private KvorumException unavailable() {

@@ -159,7 +159,7 @@ public final class Proposer implements PaxosCoordinator {
         return shared.rounds().mintDot(request.key(), request.deadlineNanos()).map(dot -> {
             Versioned state =
                     Proposal.of(request, dot).replacedAt(round, ports.clock().wallMillis());
-            return new WriteAnswer(request.key(), state, round, later.evidence());
+            return new WriteAnswer(request.key(), state, round, later.quorumResult());
         });
     }
 
@@ -212,7 +212,7 @@ public final class Proposer implements PaxosCoordinator {
         if (!proposal.standsIn(state)) {
             throw Effects.refusal(request, decided, ports.clock().wallMillis());
         }
-        return new WriteAnswer(request.key(), proposal.shown(state), state.maxTimestamp(), decided.evidence());
+        return new WriteAnswer(request.key(), proposal.shown(state), state.maxTimestamp(), decided.quorumResult());
     }
 
     /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */

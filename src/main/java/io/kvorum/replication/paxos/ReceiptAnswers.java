@@ -107,9 +107,9 @@ final class ReceiptAnswers {
                         Expiry.at(receipt.expiresMillis()).beside(Attributes.NONE, nowMillis));
         Versioned state = decided.versioned().afterRound(receipt.timestamp(), shown);
         if (!receipt.applied()) {
-            throw Effects.refusal(request, new ReadAnswer(request.key(), state, decided.evidence()), nowMillis);
+            throw Effects.refusal(request, new ReadAnswer(request.key(), state, decided.quorumResult()), nowMillis);
         }
-        return new WriteAnswer(request.key(), state, receipt.timestamp(), decided.evidence());
+        return new WriteAnswer(request.key(), state, receipt.timestamp(), decided.quorumResult());
     }
 
     private static Value value(WriteRequest request, Receipt receipt, Sibling current) {

@@ -1,6 +1,6 @@
 package io.kvorum.request.retry;
 
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.version.HybridTimestamp;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,7 +48,7 @@ final class KeyCalls {
     }
 
     /** The later write that has replaced a call. */
-    record Replacement(HybridTimestamp timestamp, Evidence evidence) {}
+    record Replacement(HybridTimestamp timestamp, QuorumResult quorumResult) {}
 
     /** What ended calls mean for the open ones. */
     private static final class EndedCalls {
@@ -170,13 +170,13 @@ final class KeyCalls {
     }
 
     /** The latest attempt of the call has succeeded. No attempt of a call that it reported as done can win over it any more. */
-    void replaceEarlier(Call call, HybridTimestamp written, Evidence evidence) {
+    void replaceEarlier(Call call, HybridTimestamp written, QuorumResult quorumResult) {
         for (Call earlier : born) {
             if (earlier.birth.compareTo(call.done) > 0) {
                 break;
             }
             if (earlier.replacement == null && call.kind.replaces(earlier.kind)) {
-                earlier.replacement = new Replacement(written, evidence);
+                earlier.replacement = new Replacement(written, quorumResult);
             }
         }
     }

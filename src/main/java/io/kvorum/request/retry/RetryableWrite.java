@@ -3,7 +3,7 @@ package io.kvorum.request.retry;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.Invariant;
 import io.kvorum.failure.Outcome;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
@@ -169,16 +169,16 @@ public final class RetryableWrite {
     /**
      * Ends the call with what its response says.
      *
-     * @param evidence null if the response names no replicas
+     * @param quorumResult null if the response names no replicas
      */
-    public void succeeded(HybridTimestamp written, Evidence evidence) {
+    public void succeeded(HybridTimestamp written, QuorumResult quorumResult) {
         // A timestamp beyond the window is that of a round, which later writes of the key exceed anyway.
         if (window != null && written.compareTo(window.to()) < 0) {
             ids.pass(written);
         }
-        if (awaited && window != null && evidence != null && written.compareTo(window.from()) >= 0) {
+        if (awaited && window != null && quorumResult != null && written.compareTo(window.from()) >= 0) {
             synchronized (ids) {
-                calls.replaceEarlier(call, written, evidence);
+                calls.replaceEarlier(call, written, quorumResult);
             }
         }
         endAsApplied();
@@ -192,7 +192,7 @@ public final class RetryableWrite {
         }
         endAsApplied();
         HybridTimestamp before = new HybridTimestamp(later.timestamp().packed() - 1);
-        return WriteAnswer.replacedAtOnce(key, valueOrNull, attributes, before, later.evidence());
+        return WriteAnswer.replacedAtOnce(key, valueOrNull, attributes, before, later.quorumResult());
     }
 
     private void endAsApplied() {

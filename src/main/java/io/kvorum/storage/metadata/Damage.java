@@ -13,8 +13,8 @@ import io.kvorum.storage.StorageException.Kind;
  * @param proof why this was safely on disk once, which makes it corruption; null when it may be a torn tail
  */
 public record Damage(String file, long offset, String reason, String proof) {
-    public Damage provenBy(String evidence) {
-        return proof != null ? this : new Damage(file, offset, reason, evidence);
+    public Damage provenBy(String quorumResult) {
+        return proof != null ? this : new Damage(file, offset, reason, quorumResult);
     }
 
     public boolean isCorruption() {

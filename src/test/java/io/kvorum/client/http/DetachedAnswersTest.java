@@ -9,7 +9,7 @@ import io.kvorum.client.RejectedException;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.request.AnswerJson;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
@@ -25,7 +25,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class DetachedAnswersTest {
-    private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 3, List.of("node1", "node2"), true);
     private static final Versioned ENDING =
             Versions.ending("k", "node1@1", 1, "two\nlines", 1_000).versioned();
     private static final String ETAG = "\"node1@1:1\"";

@@ -10,10 +10,10 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.request.AnswerJson;
-import io.kvorum.request.Evidence;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListJson;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WatchJson;
 import io.kvorum.request.WriteAnswer;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PlainAnswersTest {
-    private static final Evidence EVIDENCE = new Evidence(3, 2, 3, List.of("node1", "node2"), true);
+    private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 3, List.of("node1", "node2"), true);
     private static final byte[] DAMAGE = "\"\\{}[],:0-9.e x\n\u00e9".getBytes(UTF_8);
 
     private static HttpCall.Answer answer(byte[] body, String etagHeader) {

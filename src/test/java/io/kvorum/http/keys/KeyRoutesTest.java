@@ -779,7 +779,7 @@ class KeyRoutesTest {
     @Test
     void a_very_long_context_is_in_the_body_only() {
         Versioned wide = writtenBy(400);
-        api.coordinator = message -> Future.succeededFuture(new ReadAnswer("k", wide, ApiFixture.evidence()));
+        api.coordinator = message -> Future.succeededFuture(new ReadAnswer("k", wide, ApiFixture.quorumResult()));
         RawHttp.Answer answer = api.send("GET", "/kv/k");
         assertThat(answer.json().getString("context")).hasSizeGreaterThan(8192);
         assertThat(answer.header("X-Kvorum-Context")).isNull();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Attempt;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.HybridTimestamp;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Overlapping calls of one client to one key. */
 class KeyCallsTest {
     private static final long WINDOW_MILLIS = 100;
-    private static final Evidence ACKED = new Evidence(3, 2, 3, List.of("a", "b"), true);
+    private static final QuorumResult ACKED = new QuorumResult(3, 2, 3, List.of("a", "b"), true);
 
     private long millis;
     private final WriteIds ids = new WriteIds(() -> millis * 1_000_000, () -> 1);
@@ -128,7 +128,7 @@ class KeyCallsTest {
         assertThat(lost.write.takeTurn()).isEqualTo(Turn.REPLACED);
         WriteAnswer answer = lost.write.succeedAsReplaced(Value.text("lost"), Attributes.NONE);
         assertThat(answer.timestamp().next()).isEqualTo(written);
-        assertThat(answer.evidence()).isEqualTo(ACKED);
+        assertThat(answer.quorumResult()).isEqualTo(ACKED);
     }
 
     @ParameterizedTest

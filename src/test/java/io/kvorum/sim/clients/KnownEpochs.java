@@ -2,7 +2,7 @@ package io.kvorum.sim.clients;
 
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.request.Evidence;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimProcess;
@@ -34,12 +34,12 @@ final class KnownEpochs {
     }
 
     /** Judges the answer of a node to that request, unless another node may have coordinated it. */
-    void requireLearnt(SimNode coordinator, Evidence evidence) {
+    void requireLearnt(SimNode coordinator, QuorumResult quorumResult) {
         if (!epochs.containsKey(coordinator.process()) || cluster.coverage().times("forwarded") > forwards) {
             return;
         }
         long own = coordinator.process().topology().epoch();
-        for (String replica : evidence.nodes()) {
+        for (String replica : quorumResult.nodes()) {
             long theirs = epochs.getOrDefault(cluster.node(replica).process(), own);
             if (theirs > own) {
                 cluster.broken(new Violation(

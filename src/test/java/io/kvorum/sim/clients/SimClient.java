@@ -165,7 +165,7 @@ public final class SimClient {
                 Versioned versioned = answer.result().versioned();
                 contexts.put(key, ContextToken.of(versioned).encode(key));
                 cluster.log(() -> name + " read " + answer.result());
-                epochs.requireLearnt(node, answer.result().evidence());
+                epochs.requireLearnt(node, answer.result().quorumResult());
                 read.answered(Seen.of(versioned), strict && !cluster.mayMissLoss());
             } else if (answer != null) {
                 foreseen(answer.cause());
@@ -223,13 +223,13 @@ public final class SimClient {
             } else if (answer.succeeded()) {
                 WriteAnswer done = answer.result();
                 cluster.log(() -> name + " wrote " + done);
-                epochs.requireLearnt(last, done.evidence());
+                epochs.requireLearnt(last, done.quorumResult());
                 lastWritten = done.versioned();
                 contexts.put(key, ContextToken.of(done.versioned()).encode(key));
                 write.acknowledged(
                         done.versioned().context(),
                         done.timestamp(),
-                        done.evidence().nodes(),
+                        done.quorumResult().nodes(),
                         cluster.knowsNewestMembers(last));
             } else if (foreseen(answer.cause()) == Outcome.NOT_APPLIED) {
                 write.notApplied();

@@ -193,7 +193,7 @@ final class SimRetries {
             judge(fields, answer);
             hearTime(node);
             if (answer.succeeded() && !ended && (number == attempts || write.acceptsEarlierSuccess())) {
-                write.succeeded(answer.result().timestamp(), answer.result().evidence());
+                write.succeeded(answer.result().timestamp(), answer.result().quorumResult());
                 check.acknowledged(applied(fields, answer));
                 end(node, answer);
             } else if (number == awaited) {

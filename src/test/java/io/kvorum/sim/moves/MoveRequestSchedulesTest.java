@@ -204,7 +204,7 @@ class MoveRequestSchedulesTest {
         script.release();
 
         assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
-        assertThat(write.result().evidence().nodes()).hasSize(2).isSubsetOf(ids(3, 4, 5));
+        assertThat(write.result().quorumResult().nodes()).hasSize(2).isSubsetOf(ids(3, 4, 5));
     }
 
     /** The write reaches node 2 while that saves the move, and waits for the disk behind it. Only the answer can tell node 3 of the move. */
@@ -256,7 +256,7 @@ class MoveRequestSchedulesTest {
         script.release();
 
         assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
-        assertThat(write.result().evidence().nodes()).hasSize(3);
+        assertThat(write.result().quorumResult().nodes()).hasSize(3);
     }
 
     @Test

@@ -128,7 +128,8 @@ public final class WatchedWrites {
 
     private boolean hasMetW(How how, WriteAnswer answer) {
         return cluster.moves() == null
-                ? answer.evidence().nodes().size() >= cluster.settings().spec().w()
+                ? answer.quorumResult().nodes().size()
+                        >= cluster.settings().spec().w()
                 : how.w() == null;
     }
 

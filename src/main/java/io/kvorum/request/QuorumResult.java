@@ -11,4 +11,4 @@ import java.util.List;
  * @param nodes replicas that had answered or acked when the quorum was met, in preference order
  * @param strict whether W + R &gt; N, so that every read quorum meets every write quorum
  */
-public record Evidence(int n, int required, int asked, List<String> nodes, boolean strict) {}
+public record QuorumResult(int n, int required, int asked, List<String> nodes, boolean strict) {}
