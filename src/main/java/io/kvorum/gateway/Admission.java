@@ -15,14 +15,14 @@ public final class Admission {
     private final AtomicInteger requests;
     private final BodyMemory bodies;
     /** Null when large writes pass at once. */
-    private final Turnstile large;
+    private final LargeWriteLimiter large;
 
     /** @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present */
     public Admission(int mostRequests, LongSupplier bodyBytes) {
         this(mostRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
     }
 
-    private Admission(int mostRequests, AtomicInteger requests, BodyMemory bodies, Turnstile large) {
+    private Admission(int mostRequests, AtomicInteger requests, BodyMemory bodies, LargeWriteLimiter large) {
         this.mostRequests = mostRequests;
         this.requests = requests;
         this.bodies = bodies;
@@ -31,7 +31,7 @@ public final class Admission {
 
     /** For one event loop: counts together with this one, and lets the loop's large writes take turns. */
     public Admission onLoop(Scheduler loop) {
-        return new Admission(mostRequests, requests, bodies, new Turnstile(loop));
+        return new Admission(mostRequests, requests, bodies, new LargeWriteLimiter(loop));
     }
 
     public BodyMemory bodies() {
@@ -71,7 +71,7 @@ public final class Admission {
         requests.decrementAndGet();
     }
 
-    /** Does a write of so many bytes when its turn comes, see {@link Turnstile#pass}. */
+    /** Does a write of so many bytes when its turn comes, see {@link LargeWriteLimiter#pass}. */
     public <T> Future<T> pass(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
         return large == null ? work.get() : large.pass(bytes, timeoutMillis, work);
     }

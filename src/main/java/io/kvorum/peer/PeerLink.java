@@ -34,15 +34,15 @@ final class PeerLink {
     /** A call that had less time says nothing against the peer when it runs out: its items had waited for others. */
     private final long fairMillis;
 
-    private final Lane<Record, Void> stores;
+    private final PeerBatcher<Record, Void> stores;
     /** A megabyte on its way must not hold up what is small. */
-    private final Lane<Record, Void> largeStores;
+    private final PeerBatcher<Record, Void> largeStores;
 
-    private final Lane<FetchCodec.Asked, Record> fetches;
-    private final Lane<Step, Vote> steps;
-    private final Lane<Step, Vote> largeSteps;
+    private final PeerBatcher<FetchCodec.Asked, Record> fetches;
+    private final PeerBatcher<Step, Vote> steps;
+    private final PeerBatcher<Step, Vote> largeSteps;
     /** A look needs no disk, and must not wait behind steps that do. */
-    private final Lane<Step, Vote> looks;
+    private final PeerBatcher<Step, Vote> looks;
 
     private final long timeoutMillis;
     private Future<?> probe = Future.succeededFuture();
@@ -67,20 +67,20 @@ final class PeerLink {
         this.nextRecheckNanos = clock.nanoTime();
         this.timeoutMillis = settings.peerTimeoutMillis();
         this.fairMillis = settings.peerTimeoutMillis() / 2;
-        this.stores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
-        this.largeStores = newLane(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
-        this.fetches = newLane(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
-        this.steps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
-        this.looks = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
-        this.largeSteps = newLane(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.stores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
+        this.largeStores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
+        this.fetches = newBatcher(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
+        this.steps = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.looks = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.largeSteps = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
     }
 
-    private <I, O> Lane<I, O> newLane(
+    private <I, O> PeerBatcher<I, O> newBatcher(
             PeerCall<List<I>, List<Future<O>>> call,
             ToIntFunction<I> weigher,
             Consumer<Runnable> soon,
             PeerSettings settings) {
-        return new Lane<>(
+        return new PeerBatcher<>(
                 (items, timeout) -> peer.awaiting(true, () -> send(call, items, timeout)),
                 weigher,
                 clock,
@@ -102,8 +102,8 @@ final class PeerLink {
     }
 
     Future<Void> store(Record record, long deadlineNanos) {
-        Lane<Record, Void> lane = record.line().length > Record.SMALL_BYTES ? largeStores : stores;
-        return ifAdmitted(() -> lane.submit(record, deadlineNanos));
+        PeerBatcher<Record, Void> batcher = record.line().length > Record.SMALL_BYTES ? largeStores : stores;
+        return ifAdmitted(() -> batcher.submit(record, deadlineNanos));
     }
 
     /** @param held what this node holds of the key, null when it holds nothing */
@@ -115,9 +115,9 @@ final class PeerLink {
     }
 
     Future<Vote> vote(Step step, long deadlineNanos) {
-        Lane<Step, Vote> lane =
+        PeerBatcher<Step, Vote> batcher =
                 step.isRead() ? looks : VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
-        return ifAdmitted(() -> lane.submit(step, deadlineNanos));
+        return ifAdmitted(() -> batcher.submit(step, deadlineNanos));
     }
 
     Future<WriteAnswer> forward(WriteRequest request) {

@@ -94,10 +94,10 @@ final class QuorumMutants {
                     .caughtByTest("replication.WriteCoordinationTest", "a simulated disk seldom hangs for that long"),
             Mutant.of("expired-call-sent", "What waited past its deadline is sent to the peer all the same.")
                     .in(
-                            "peer/Lane.java",
+                            "peer/PeerBatcher.java",
                             "if (next.deadlineNanos() - now <= 0) {",
                             "if (next.deadlineNanos() == Long.MIN_VALUE) {")
-                    .caughtByTest("peer.LaneTest", "late work costs time and breaks no promise"),
+                    .caughtByTest("peer.PeerBatcherTest", "late work costs time and breaks no promise"),
             Mutant.of("refused-write-redelivered", "A write that every replica refused is delivered later.")
                     .in(WRITE, "if (maybeApplied || !tally.ackedBy().isEmpty()) {", "if (true) {")
                     .caughtByTest(

@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
 /** Looks at what could grow: batches as they travel, and the queues and records of each node, every quarter of a second. */
 final class Bounds {
     private static final long EVERY_NANOS = 250_000_000L;
-    /** Three lanes to each peer for what is small, each with eight batches waiting at the most, see {@code peer.Lane}. */
+    /** Three lanes to each peer for what is small, each with eight batches waiting at the most, see {@code peer.PeerBatcher}. */
     private static final int WAITING_BATCHES = 3 * 8;
 
     private final SimCluster cluster;

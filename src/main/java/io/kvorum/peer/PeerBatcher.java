@@ -20,7 +20,7 @@ import java.util.function.ToIntFunction;
  * @param <I> what is sent
  * @param <O> what comes back for each item
  */
-final class Lane<I, O> {
+final class PeerBatcher<I, O> {
     private static final int MAX_IN_FLIGHT = 2;
     /** A call with more items than these is the only one in flight. */
     private static final int FEW_ITEMS = 8;
@@ -61,7 +61,13 @@ final class Lane<I, O> {
      * @param maxItems items in one call
      * @param maxBytes bytes in one call; a single larger item travels alone
      */
-    Lane(Call<I, O> call, ToIntFunction<I> weigher, Clock clock, Consumer<Runnable> soon, int maxItems, long maxBytes) {
+    PeerBatcher(
+            Call<I, O> call,
+            ToIntFunction<I> weigher,
+            Clock clock,
+            Consumer<Runnable> soon,
+            int maxItems,
+            long maxBytes) {
         this.call = call;
         this.weigher = weigher;
         this.clock = clock;

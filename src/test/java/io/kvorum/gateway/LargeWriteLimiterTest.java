@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TurnstileTest {
+class LargeWriteLimiterTest {
     private static final int SMALL = 64 * 1024;
     private static final int LARGE = 600 * 1024;
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
-    private final Turnstile turnstile = new Turnstile(scheduler);
+    private final LargeWriteLimiter largeWrites = new LargeWriteLimiter(scheduler);
     private final List<Promise<String>> begun = new ArrayList<>();
 
     private Future<String> pass(int bytes) {
-        return turnstile.pass(bytes, 1_000, () -> {
+        return largeWrites.pass(bytes, 1_000, () -> {
             Promise<String> work = Promise.promise();
             begun.add(work);
             return work.future();
@@ -67,8 +67,8 @@ class TurnstileTest {
 
     @Test
     void one_whose_turn_does_not_come_in_time_fails_and_is_never_begun() {
-        turnstile.pass(LARGE, 1_000, () -> Promise.<String>promise().future());
-        Future<String> late = turnstile.pass(LARGE, 50, () -> Future.failedFuture("it was begun"));
+        largeWrites.pass(LARGE, 1_000, () -> Promise.<String>promise().future());
+        Future<String> late = largeWrites.pass(LARGE, 50, () -> Future.failedFuture("it was begun"));
         Future<String> patient = pass(LARGE);
         clock.advanceMillis(50);
         scheduler.runOne();
@@ -104,7 +104,7 @@ class TurnstileTest {
         pass(LARGE);
         List<Future<String>> through = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
-            through.add(turnstile.pass(LARGE, 1_000, () -> Future.failedFuture("malformed")));
+            through.add(largeWrites.pass(LARGE, 1_000, () -> Future.failedFuture("malformed")));
         }
         begun.get(0).complete("");
         assertThat(through).allMatch(Future::failed);
@@ -115,7 +115,7 @@ class TurnstileTest {
     @Test
     void work_that_fails_or_throws_makes_room() {
         Future<String> failing = pass(LARGE);
-        Future<String> throwing = turnstile.pass(LARGE, 1_000, () -> {
+        Future<String> throwing = largeWrites.pass(LARGE, 1_000, () -> {
             throw new IllegalStateException("thrown");
         });
         pass(LARGE);

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator's loop sends while a scrape of the metrics looks at how much waits. */
-class LaneThreadsTest {
+class PeerBatcherThreadsTest {
     private static final int ROUNDS = 200_000;
 
     private final Queue<Promise<List<Future<String>>>> underWay = new ArrayDeque<>();
     private final ManualClock clock = new ManualClock();
-    private final Lane<String, String> lane = new Lane<>(
+    private final PeerBatcher<String, String> batcher = new PeerBatcher<>(
             (items, timeout) -> {
                 Promise<List<Future<String>>> answer = Promise.promise();
                 underWay.add(answer);
@@ -33,7 +33,7 @@ class LaneThreadsTest {
             100);
 
     private void submit() {
-        lane.submit("item", clock.nanoTime() + Duration.ofHours(1).toNanos());
+        batcher.submit("item", clock.nanoTime() + Duration.ofHours(1).toNanos());
     }
 
     private void answerAll() {
@@ -56,11 +56,11 @@ class LaneThreadsTest {
                 done.set(true);
             } else {
                 while (!done.get()) {
-                    assertThat(lane.waiting()).isBetween(0, 1);
+                    assertThat(batcher.waiting()).isBetween(0, 1);
                 }
             }
         });
-        assertThat(lane.waiting()).isZero();
+        assertThat(batcher.waiting()).isZero();
     }
 
     @Test
@@ -70,7 +70,7 @@ class LaneThreadsTest {
         submit();
         Threads.requireSeen(
                 () -> {
-                    while (lane.waiting() == 0) {}
+                    while (batcher.waiting() == 0) {}
                 },
                 this::submit);
     }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Lets writes of large values pass a few at a time, in the order they came. All at once they would fill the loop, the log's
  * batches and the calls to the peers, and every small request would wait for megabytes of theirs. Used on one event loop.
  */
-final class Turnstile {
+final class LargeWriteLimiter {
     /** So many bytes may be inside together; a larger write is inside alone. */
     private static final int TOGETHER_BYTES = 1024 * 1024;
     /** One that takes longer, for a peer does not answer for example, does not hold up the others any more. */
@@ -25,7 +25,7 @@ final class Turnstile {
     private long inside;
     private boolean lettingIn;
 
-    Turnstile(Scheduler scheduler) {
+    LargeWriteLimiter(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 

@@ -14,7 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LaneTest {
+class PeerBatcherTest {
     private static final long FAR = Duration.ofHours(1).toNanos();
 
     private final ManualClock clock = new ManualClock();
@@ -22,7 +22,8 @@ class LaneTest {
     private final List<Promise<List<Future<String>>>> answers = new ArrayList<>();
     private final Deque<Runnable> soon = new ArrayDeque<>();
     private boolean moment;
-    private final Lane<String, String> lane = new Lane<>(this::send, String::length, clock, this::soon, 4, 100);
+    private final PeerBatcher<String, String> batcher =
+            new PeerBatcher<>(this::send, String::length, clock, this::soon, 4, 100);
 
     private void soon(Runnable task) {
         if (moment) {
@@ -40,7 +41,7 @@ class LaneTest {
     }
 
     private Future<String> submit(String item) {
-        return lane.submit(item, clock.nanoTime() + FAR);
+        return batcher.submit(item, clock.nanoTime() + FAR);
     }
 
     private void answer(int call) {
@@ -57,7 +58,7 @@ class LaneTest {
     @Test
     void a_call_that_throws_fails_what_it_carried_and_the_next_ones_are_sent() {
         List<Integer> lengths = new ArrayList<>();
-        Lane<String, String> throwing = new Lane<>(
+        PeerBatcher<String, String> throwing = new PeerBatcher<>(
                 (items, timeout) -> {
                     lengths.add(items.size());
                     throw new IllegalStateException("a bug");
@@ -81,12 +82,12 @@ class LaneTest {
         submit("b");
         submit("c");
         assertThat(calls).isEmpty();
-        assertThat(lane.waiting()).isEqualTo(3);
+        assertThat(batcher.waiting()).isEqualTo(3);
 
         assertThat(soon).hasSize(1);
         soon.remove().run();
         assertThat(calls).containsExactly(List.of("a", "b", "c"));
-        assertThat(lane.waiting()).isZero();
+        assertThat(batcher.waiting()).isZero();
     }
 
     @Test
@@ -112,7 +113,7 @@ class LaneTest {
 
     @Test
     void a_call_with_many_items_is_the_only_one_in_flight() {
-        Lane<String, String> wide = new Lane<>(this::send, String::length, clock, soon::add, 100, 100);
+        PeerBatcher<String, String> wide = new PeerBatcher<>(this::send, String::length, clock, soon::add, 100, 100);
         for (int i = 0; i < 9; i++) {
             wide.submit("many", clock.nanoTime() + FAR);
         }
@@ -158,7 +159,7 @@ class LaneTest {
         submit("a");
         submit("b");
         Future<String> late =
-                lane.submit("late", clock.nanoTime() + Duration.ofMillis(10).toNanos());
+                batcher.submit("late", clock.nanoTime() + Duration.ofMillis(10).toNanos());
         clock.advanceMillis(20);
         answer(0);
         assertThat(calls).hasSize(2);
@@ -183,7 +184,7 @@ class LaneTest {
             submit("w");
         }
         assertThat(codeOf(submit("one too many"))).isEqualTo(FailureCode.OVERLOADED);
-        assertThat(lane.waiting()).isEqualTo(32);
+        assertThat(batcher.waiting()).isEqualTo(32);
     }
 
     @Test
@@ -191,7 +192,7 @@ class LaneTest {
         Future<String> inFlight = submit("a");
         submit("b");
         Future<String> waiting = submit("c");
-        lane.failWaiting(new KvorumException(FailureCode.UNAVAILABLE, "down"));
+        batcher.failWaiting(new KvorumException(FailureCode.UNAVAILABLE, "down"));
         assertThat(codeOf(waiting)).isEqualTo(FailureCode.UNAVAILABLE);
         assertThat(inFlight.isComplete()).isFalse();
     }
