@@ -2,7 +2,7 @@ package io.kvorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.protocol.PeerCalls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,9 +89,9 @@ class DesignDocumentsTest {
     }
 
     private static String about(Class<?> question) {
-        if (question != null && Question.AboutKeys.class.isAssignableFrom(question)) {
+        if (question != null && BusMessage.AboutKeys.class.isAssignableFrom(question)) {
             return "several keys";
         }
-        return question != null && Question.AboutKey.class.isAssignableFrom(question) ? "one key" : "the node";
+        return question != null && BusMessage.AboutKey.class.isAssignableFrom(question) ? "one key" : "the node";
     }
 }

@@ -16,10 +16,10 @@ public interface Bus {
      * @return fails with {@link KvorumException}: {@code NOT_READY} when nobody listens, {@code OUTCOME_UNKNOWN} when no
      *     answer came in time
      */
-    <A> Future<A> ask(String address, Question<A> question, long timeoutMillis);
+    <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis);
 
     /** Answers the questions that arrive at an address with what the handler's Future yields. */
-    Registration serve(String address, Function<Question<?>, Future<?>> handler);
+    Registration serve(String address, Function<BusMessage<?>, Future<?>> handler);
 
     /** Somebody who answers. */
     interface Registration {

@@ -1,8 +1,8 @@
 package io.kvorum.bus;
 
-import io.kvorum.bus.Question.AboutKey;
-import io.kvorum.bus.Question.AboutKeys;
-import io.kvorum.bus.Question.AboutNode;
+import io.kvorum.bus.BusMessage.AboutKey;
+import io.kvorum.bus.BusMessage.AboutKeys;
+import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;

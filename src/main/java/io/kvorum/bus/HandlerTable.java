@@ -16,14 +16,14 @@ public final class HandlerTable {
     }
 
     /** Has the handler answer all questions of a kind. */
-    public <A, Q extends Question<A>> HandlerTable on(Class<Q> kind, Function<Q, Future<A>> handler) {
+    public <A, Q extends BusMessage<A>> HandlerTable on(Class<Q> kind, Function<Q, Future<A>> handler) {
         handlers.put(kind, handler);
         return this;
     }
 
     /** Whether there is a handler for the question. */
-    public boolean knows(Question<?> question) {
-        return handlers.containsKey(question.getClass());
+    public boolean knows(BusMessage<?> message) {
+        return handlers.containsKey(message.getClass());
     }
 
     /**
@@ -31,12 +31,13 @@ public final class HandlerTable {
      *
      * @throws IllegalArgumentException when there is no handler for it
      */
-    public <A> Future<A> answer(Question<A> question) {
+    public <A> Future<A> answer(BusMessage<A> message) {
         @SuppressWarnings("unchecked") // as on() has checked it for this class
-        Function<Question<A>, Future<A>> handler = (Function<Question<A>, Future<A>>) handlers.get(question.getClass());
+        Function<BusMessage<A>, Future<A>> handler =
+                (Function<BusMessage<A>, Future<A>>) handlers.get(message.getClass());
         if (handler == null) {
-            throw new IllegalArgumentException(owner + " does not understand " + question.getClass());
+            throw new IllegalArgumentException(owner + " does not understand " + message.getClass());
         }
-        return handler.apply(question);
+        return handler.apply(message);
     }
 }

@@ -52,15 +52,15 @@ public final class NodeBus {
      *
      * @see Bus#ask
      */
-    public <A> Future<A> ask(Question<A> question, long timeoutMillis) {
-        return bus.ask(addresses.get(partFor(question)), question, timeoutMillis);
+    public <A> Future<A> ask(BusMessage<A> message, long timeoutMillis) {
+        return bus.ask(addresses.get(partFor(message)), message, timeoutMillis);
     }
 
-    private static Part partFor(Question<?> question) {
-        if (question instanceof StorageMessages) {
+    private static Part partFor(BusMessage<?> message) {
+        if (message instanceof StorageMessages) {
             return Part.STORAGE;
         }
-        return question instanceof Question.AboutKey ? Part.REQUESTS : Part.COORDINATOR;
+        return message instanceof BusMessage.AboutKey ? Part.REQUESTS : Part.COORDINATOR;
     }
 
     /**
@@ -68,7 +68,7 @@ public final class NodeBus {
      *
      * @see Bus#serve
      */
-    public Bus.Registration serve(Part part, Function<Question<?>, Future<?>> handler) {
+    public Bus.Registration serve(Part part, Function<BusMessage<?>, Future<?>> handler) {
         return bus.serve(addresses.get(part), handler);
     }
 }

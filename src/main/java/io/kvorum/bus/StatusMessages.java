@@ -1,8 +1,8 @@
 package io.kvorum.bus;
 
+import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
-import io.kvorum.bus.Question.AboutNode;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;

@@ -61,7 +61,7 @@ public final class VertxBus implements Bus {
 
     /** A question on its way to whoever answers it; linked to its neighbours while it is open. */
     private final class Delivery {
-        private final Question<?> question;
+        private final BusMessage<?> request;
         private final Promise<Object> answer = Promise.promise();
         private final Context asker;
         private final Thread askingThread = Thread.currentThread();
@@ -69,8 +69,8 @@ public final class VertxBus implements Bus {
         private Delivery before = this;
         private Delivery after = this;
 
-        Delivery(Question<?> question, Context asker, long lastSweep) {
-            this.question = question;
+        Delivery(BusMessage<?> request, Context asker, long lastSweep) {
+            this.request = request;
             this.asker = asker;
             this.lastSweep = lastSweep;
         }
@@ -102,8 +102,8 @@ public final class VertxBus implements Bus {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
-        Delivery delivery = opened(question, Math.max(1, timeoutMillis));
+    public <A> Future<A> ask(String address, BusMessage<A> request, long timeoutMillis) {
+        Delivery delivery = opened(request, Math.max(1, timeoutMillis));
         Sender known = senders.get(address);
         (known != null ? known : senders.computeIfAbsent(address, Sender::new)).send(delivery);
         return (Future<A>) delivery.answer.future();
@@ -171,9 +171,9 @@ public final class VertxBus implements Bus {
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }
 
-    private synchronized Delivery opened(Question<?> question, long timeoutMillis) {
+    private synchronized Delivery opened(BusMessage<?> request, long timeoutMillis) {
         long lastSweep = sweeps + timeoutMillis / SWEEP_MILLIS + 2;
-        Delivery delivery = new Delivery(question, vertx.getOrCreateContext(), lastSweep);
+        Delivery delivery = new Delivery(request, vertx.getOrCreateContext(), lastSweep);
         delivery.before = open.before;
         delivery.after = open;
         open.before.after = delivery;
@@ -212,21 +212,21 @@ public final class VertxBus implements Bus {
         for (Delivery delivery : late) {
             delivery.failed(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "Internal request " + delivery.question.getClass().getSimpleName() + " timed out"));
+                    "Internal request " + delivery.request.getClass().getSimpleName() + " timed out"));
         }
     }
 
     @Override
-    public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+    public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
         return vertx.eventBus().localConsumer(address, message -> ((Deliveries) message.body())
                 .all()
                 .forEach(delivery -> answer(delivery, handler)))::unregister;
     }
 
-    private static void answer(Delivery delivery, Function<Question<?>, Future<?>> handler) {
+    private static void answer(Delivery delivery, Function<BusMessage<?>, Future<?>> handler) {
         Future<?> result;
         try {
-            result = handler.apply(delivery.question);
+            result = handler.apply(delivery.request);
         } catch (RuntimeException e) {
             result = Future.failedFuture(e);
         }

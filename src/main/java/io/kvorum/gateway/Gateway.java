@@ -2,12 +2,12 @@ package io.kvorum.gateway;
 
 import io.kvorum.access.Caller;
 import io.kvorum.access.Rights;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.CoordinatorMessages.Explain;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
@@ -92,9 +92,9 @@ public final class Gateway {
 
     /** Ties a forwarded write to its caller, and leaves any other question of a peer as it is. */
     @SuppressWarnings("unchecked") // a Write replaces a Write
-    public static <A> Question<A> unlessAbandoned(Question<A> question, Abandonment abandonment) {
+    public static <A> BusMessage<A> unlessAbandoned(BusMessage<A> question, Abandonment abandonment) {
         return question instanceof Write write
-                ? (Question<A>) new Write(write.request().unless(abandonment))
+                ? (BusMessage<A>) new Write(write.request().unless(abandonment))
                 : question;
     }
 

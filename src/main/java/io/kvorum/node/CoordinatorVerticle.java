@@ -56,7 +56,7 @@ final class CoordinatorVerticle extends VerticleBase {
     private volatile Discovery discovery;
     private volatile CoordinatorService service;
     private Bus.Registration requests;
-    private Bus.Registration matters;
+    private Bus.Registration clusterHandlers;
     private KvBusRoutes routes;
     private boolean stopping;
 
@@ -91,8 +91,8 @@ final class CoordinatorVerticle extends VerticleBase {
         discovery = Discovery.of(config, stored, address, view, ports);
         PeerStartupWait wait = new PeerStartupWait(discovery, () -> service, view, ports, shared.timers());
         requests = loop.serveRequests(wait.before(CoordinatorService::request));
-        matters = bus.serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
-                .answer(question)));
+        clusterHandlers = bus.serve(NodeBus.Part.COORDINATOR, wait.before((begun, message) -> begun.clusterHandlers()
+                .answer(message)));
         routes = new KvBusRoutes(vertx, config, shared.clock(), followers);
         if (config.access().bus()) {
             routes.start();
@@ -169,7 +169,7 @@ final class CoordinatorVerticle extends VerticleBase {
                         shared.access()::digest,
                         shared.clusterClock(),
                         registry)
-                .addTo(begun.matters());
+                .addTo(begun.clusterHandlers());
         return begun.start(shared.timers());
     }
 
@@ -205,7 +205,7 @@ final class CoordinatorVerticle extends VerticleBase {
             service.stop();
         }
         return routes.stop()
-                .compose(finished -> Future.join(requests.unregister(), matters.unregister()))
+                .compose(finished -> Future.join(requests.unregister(), clusterHandlers.unregister()))
                 .onComplete(done -> loop.close());
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.bus.Bus;
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.front.FrontService;
 import io.kvorum.node.front.HomeLoop;
@@ -43,10 +43,10 @@ final class FrontVerticle extends VerticleBase {
         service = new FrontService(shared.config(), ofHome, view, loop.ports(), listener);
     }
 
-    private Future<?> request(Question<?> question) {
+    private Future<?> request(BusMessage<?> message) {
         FrontService begun = service;
         // Until then the home loop answers, which can tell what the node is waiting for.
-        return begun == null ? home.ask(question) : begun.request(question);
+        return begun == null ? home.ask(message) : begun.request(message);
     }
 
     /** Callable from any thread after {@link #begin}. */

@@ -1,8 +1,8 @@
 package io.kvorum.node;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.config.KvorumConfig;
@@ -95,10 +95,10 @@ final class LoopPorts implements AutoCloseable {
     }
 
     /** Has the handler answer the reads and writes of this loop. */
-    Bus.Registration serveRequests(Function<Question<?>, Future<?>> handler) {
-        return ports.bus().serve(NodeBus.Part.REQUESTS, question -> {
+    Bus.Registration serveRequests(Function<BusMessage<?>, Future<?>> handler) {
+        return ports.bus().serve(NodeBus.Part.REQUESTS, message -> {
             delay.noteRequest();
-            return handler.apply(question);
+            return handler.apply(message);
         });
     }
 

@@ -1,6 +1,6 @@
 package io.kvorum.protocol;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.request.RequestRules;
 import java.util.function.Function;
 
@@ -29,7 +29,7 @@ public sealed interface Answerer {
             boolean onlyOnce,
             boolean asItIs)
             implements Answerer {
-        static <A, Q extends Question<A>> ByPart<A> of(
+        static <A, Q extends BusMessage<A>> ByPart<A> of(
                 Class<Q> question, QuestionReader<A> reader, String type, Function<A, byte[]> writer) {
             return new ByPart<>(question, reader, type, writer, false, false);
         }
@@ -52,6 +52,6 @@ public sealed interface Answerer {
          * @param body empty without one
          * @throws io.kvorum.failure.KvorumException when it breaks a rule
          */
-        Question<A> read(byte[] body, RequestRules rules, long deadlineNanos);
+        BusMessage<A> read(byte[] body, RequestRules rules, long deadlineNanos);
     }
 }

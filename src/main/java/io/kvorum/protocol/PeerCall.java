@@ -1,6 +1,6 @@
 package io.kvorum.protocol;
 
-import io.kvorum.bus.Question.AboutKeys;
+import io.kvorum.bus.BusMessage.AboutKeys;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;

@@ -142,7 +142,7 @@ final class ListCoordination {
 
     private Future<ListTally.Part> ask(KeysRequest question, Layout asOf) {
         List<String> order = cluster.order().apply(asOf);
-        ListQuestion asking = new ListQuestion(
+        ListFanOut asking = new ListFanOut(
                 question, request.deadlineNanos(), asOf, order, required, settings, ports, shared.hedgeDelay());
         if (request.partial()) {
             asking.allowPartial(() -> incomplete = true);

@@ -7,11 +7,11 @@ import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
 
 class HandlerTableTest {
-    private record Length(String key) implements Question.AboutKey<Integer> {}
+    private record Length(String key) implements BusMessage.AboutKey<Integer> {}
 
-    private record Twice(String key) implements Question.AboutKey<String> {}
+    private record Twice(String key) implements BusMessage.AboutKey<String> {}
 
-    private record Unknown() implements Question.AboutNode<Void> {}
+    private record Unknown() implements BusMessage.AboutNode<Void> {}
 
     private final HandlerTable table = new HandlerTable("The test")
             .on(Length.class, asked -> Future.succeededFuture(asked.key().length()))

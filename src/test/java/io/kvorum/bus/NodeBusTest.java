@@ -15,20 +15,20 @@ class NodeBusTest {
     private final List<String> served = new ArrayList<>();
     private final Bus addresses = new Bus() {
         @Override
-        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             asked.add(address);
             return Future.succeededFuture();
         }
 
         @Override
-        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             served.add(address);
             return Future::succeededFuture;
         }
     };
     private final NodeBus bus = new NodeBus(addresses, "node1");
 
-    private void assertArrives(Part part, Question<?> question) {
+    private void assertArrives(Part part, BusMessage<?> question) {
         asked.clear();
         served.clear();
         bus.serve(part, Future::succeededFuture);

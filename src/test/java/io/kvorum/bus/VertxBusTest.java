@@ -25,7 +25,7 @@ class VertxBusTest {
     private static final Message MESSAGE = new Message("message");
 
     /** Answered with one of its kind. */
-    private record Message(String text) implements Question.AboutNode<Message> {}
+    private record Message(String text) implements BusMessage.AboutNode<Message> {}
 
     private Vertx vertx;
     private VertxBus bus;

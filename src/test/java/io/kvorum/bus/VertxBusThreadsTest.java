@@ -23,7 +23,7 @@ class VertxBusThreadsTest {
     private static final int ASKERS = 4;
     private static final int EACH = 5_000;
 
-    private record Numbered(int asker, int number) implements Question.AboutNode<Numbered> {}
+    private record Numbered(int asker, int number) implements BusMessage.AboutNode<Numbered> {}
 
     private Vertx vertx;
     private VertxBus bus;

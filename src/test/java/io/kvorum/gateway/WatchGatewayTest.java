@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -64,7 +64,7 @@ class WatchGatewayTest {
     private final class Coordinator implements Bus {
         @Override
         @SuppressWarnings("unchecked") // each question gets its kind of answer
-        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             if (question instanceof Read read) {
                 reads.add(read.request());
                 QuorumResult quorumResult = new QuorumResult(1, 1, 1, List.of("node1"), true);
@@ -74,7 +74,7 @@ class WatchGatewayTest {
         }
 
         @Override
-        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             throw new UnsupportedOperationException("The gateway only asks");
         }
     }

@@ -3,6 +3,7 @@ package io.kvorum.http;
 import static io.kvorum.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.GetCluster;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
@@ -10,7 +11,6 @@ import io.kvorum.bus.CoordinatorMessages.Purge;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
@@ -186,14 +186,14 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return await(second.future()).actualPort();
     }
 
-    private Future<?> coordinated(Question<?> question) {
+    private Future<?> coordinated(BusMessage<?> question) {
         Object message = unwrapped(question);
         asked.add(message);
         return coordinator.apply(message);
     }
 
     /** A request without the question that brought it. */
-    private static Object unwrapped(Question<?> question) {
+    private static Object unwrapped(BusMessage<?> question) {
         if (question instanceof Read read) {
             return read.request();
         }

@@ -3,6 +3,7 @@ package io.kvorum.http.cluster;
 import io.kvorum.access.Audit;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Rights;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.CancelMove;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.Confirm;
@@ -11,7 +12,6 @@ import io.kvorum.bus.CoordinatorMessages.Join;
 import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.bus.CoordinatorMessages.SetLayout;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
 import io.kvorum.config.Address;
@@ -59,7 +59,7 @@ public final class ClusterRoutes {
     }
 
     /** Shows operators what the coordinator answers to a question. */
-    public <A> ApiHandler show(Question<A> question, Function<A, byte[]> writer) {
+    public <A> ApiHandler show(BusMessage<A> question, Function<A, byte[]> writer) {
         return exchange -> show(exchange, question, writer);
     }
 
@@ -68,7 +68,7 @@ public final class ClusterRoutes {
         return show(exchange, new GetCluster(), view -> ClusterJson.owners(view, key));
     }
 
-    private <A> Future<Answer> show(Exchange exchange, Question<A> question, Function<A, byte[]> writer) {
+    private <A> Future<Answer> show(Exchange exchange, BusMessage<A> question, Function<A, byte[]> writer) {
         check(exchange);
         return ask(question).map(writer).map(Answer::json);
     }
@@ -133,12 +133,13 @@ public final class ClusterRoutes {
                 .map(view -> Answer.json(LayoutJson.layout(view)));
     }
 
-    private Future<Answer> change(Exchange exchange, String event, Object member, Question<ClusterView> question) {
+    private Future<Answer> change(Exchange exchange, String event, Object member, BusMessage<ClusterView> question) {
         return audited(exchange, event, "member", member, question).map(view -> Answer.json(ClusterJson.nodes(view)));
     }
 
     /** Failures are on the audit trail too: after a timeout the change may have been made. */
-    private <A> Future<A> audited(Exchange exchange, String event, String name, Object subject, Question<A> question) {
+    private <A> Future<A> audited(
+            Exchange exchange, String event, String name, Object subject, BusMessage<A> question) {
         return ask(question)
                 .andThen(done -> Audit.event(
                         event,
@@ -159,7 +160,7 @@ public final class ClusterRoutes {
         Accept.of(exchange).require(MediaType.JSON_NAME);
     }
 
-    private <A> Future<A> ask(Question<A> question) {
+    private <A> Future<A> ask(BusMessage<A> question) {
         return bus.ask(question, timeoutMillis);
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.http.internal;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.bus.StorageMessages.Merge;
@@ -191,7 +191,7 @@ public final class InternalRoutes {
         // A joining node sends no old records of its own, but its read repair brings those of the members.
         boolean isMember =
                 sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
-        Question<MergeResults> merge = isMember ? new Merge(records.good()) : new MergeOfDeparted(records.good());
+        BusMessage<MergeResults> merge = isMember ? new Merge(records.good()) : new MergeOfDeparted(records.good());
         return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> records.results(merged.failures()));
     }
 

@@ -145,10 +145,10 @@ final class ClusterVoters implements PaxosPorts {
     }
 
     /** At its last known address. A voter list may name a node before the member list here does. */
-    private <Q, A> Future<A> ask(String node, PeerCall<Q, A> call, Q question) {
+    private <Q, A> Future<A> ask(String node, PeerCall<Q, A> call, Q message) {
         return topology.get()
                 .lastKnown(node)
-                .map(member -> peers.ask(member, call, question))
+                .map(member -> peers.ask(member, call, message))
                 .orElseGet(Future::succeededFuture);
     }
 

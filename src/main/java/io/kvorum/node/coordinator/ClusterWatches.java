@@ -49,8 +49,9 @@ final class ClusterWatches implements WatchPorts {
         return watches;
     }
 
-    void addTo(HandlerTable matters) {
-        matters.on(CoordinatorMessages.Follow.class, this::follow)
+    void addTo(HandlerTable clusterHandlers) {
+        clusterHandlers
+                .on(CoordinatorMessages.Follow.class, this::follow)
                 .on(CoordinatorMessages.NextEvents.class, next -> watches.next(next.follower()))
                 .on(CoordinatorMessages.Unfollow.class, this::unfollow)
                 .on(CoordinatorMessages.MarkNow.class, mark -> watches.markNow())

@@ -1,9 +1,9 @@
 package io.kvorum.node.coordinator;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.StartingState;
@@ -58,7 +58,7 @@ public final class CoordinatorService {
     private final Coordinator coordinator;
     private final RequestService requests;
     private final ClusterWatches watches;
-    private final HandlerTable matters = new HandlerTable("The coordinator");
+    private final HandlerTable clusterHandlers = new HandlerTable("The coordinator");
     private final List<Subsystem> subsystems;
     private Scheduler.Cancellable nextTick = () -> {};
 
@@ -132,18 +132,19 @@ public final class CoordinatorService {
         subsystems = List.of(transfer, members, repair, moves, paxos, watches(), health);
         listenTo(members, movePorts);
 
-        cluster.addTo(matters, replication, paxos.voters(), views);
-        movePorts.addTo(matters, moves, replication, views::current);
-        voters.addTo(matters, paxos);
-        watches.addTo(matters);
-        new HomeService(paxos.proposer(), repair, peers(), storage).addTo(matters);
+        cluster.addTo(clusterHandlers, replication, paxos.voters(), views);
+        movePorts.addTo(clusterHandlers, moves, replication, views::current);
+        voters.addTo(clusterHandlers, paxos);
+        watches.addTo(clusterHandlers);
+        new HomeService(paxos.proposer(), repair, peers(), storage).addTo(clusterHandlers);
         new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
-                .addTo(matters);
+                .addTo(clusterHandlers);
         answerPurgesAndLists();
     }
 
     private void answerPurgesAndLists() {
-        matters.on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
+        clusterHandlers
+                .on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
                 .on(CoordinatorMessages.PurgeReserved.class, purge -> repair.purge(purge.request()))
                 .on(CoordinatorMessages.GetPurgeStatus.class, get -> repair.purgeStatus())
                 .on(CoordinatorMessages.GetReceived.class, get -> repair.received(get.key()))
@@ -226,13 +227,13 @@ public final class CoordinatorService {
     }
 
     /** Answers clients' reads and writes. */
-    public <A> Future<A> request(Question<A> question) {
-        return requests.handle(question);
+    public <A> Future<A> request(BusMessage<A> message) {
+        return requests.handle(message);
     }
 
     /** Answers those of {@link CoordinatorMessages} that are matters of the node. Other parts of the node add their own. */
-    public HandlerTable matters() {
-        return matters;
+    public HandlerTable clusterHandlers() {
+        return clusterHandlers;
     }
 
     public OwnStorage storage() {

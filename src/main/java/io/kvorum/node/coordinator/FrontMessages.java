@@ -1,6 +1,6 @@
 package io.kvorum.node.coordinator;
 
-import io.kvorum.bus.Question.AboutNode;
+import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.replication.PaxosCoordinator;

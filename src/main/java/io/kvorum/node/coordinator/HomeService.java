@@ -8,8 +8,9 @@ import io.vertx.core.Future;
 
 /** Answers {@link FrontMessages}. Used on the home loop. */
 record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStorage storage) {
-    void addTo(HandlerTable matters) {
-        matters.on(FrontMessages.PaxosWrite.class, write -> rounds.write(write.request(), write.replicas()))
+    void addTo(HandlerTable clusterHandlers) {
+        clusterHandlers
+                .on(FrontMessages.PaxosWrite.class, write -> rounds.write(write.request(), write.replicas()))
                 .on(FrontMessages.PaxosFinish.class, write -> rounds.finish(write.request(), write.sent()))
                 .on(FrontMessages.PaxosRead.class, read -> rounds.read(read.key(), read.deadlineNanos()))
                 .on(FrontMessages.ReadReserved.class, read -> rounds.readReserved(read.key(), read.deadlineNanos()))

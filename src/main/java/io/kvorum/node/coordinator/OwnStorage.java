@@ -1,7 +1,7 @@
 package io.kvorum.node.coordinator;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -89,8 +89,8 @@ public final class OwnStorage implements RepairStorage {
         return new OwnStorage(this, busOfFront);
     }
 
-    private <A> Future<A> ask(Question<A> question) {
-        return bus.ask(question, TIMEOUT_MILLIS);
+    private <A> Future<A> ask(BusMessage<A> message) {
+        return bus.ask(message, TIMEOUT_MILLIS);
     }
 
     private long remaining(long deadlineNanos) {
@@ -124,13 +124,13 @@ public final class OwnStorage implements RepairStorage {
                                 .recover(OwnStorage::ofAppended)));
     }
 
-    private static Question<Appended> unlessAbandoned(WriteRequest request) {
+    private static BusMessage<Appended> unlessAbandoned(WriteRequest request) {
         return request.abandonment() == Abandonment.NEVER
                 ? toMint(request)
                 : new StorageMessages.UnlessAbandoned(toMint(request), request.abandonment());
     }
 
-    private static Question.AboutKey<Appended> toMint(WriteRequest request) {
+    private static BusMessage.AboutKey<Appended> toMint(WriteRequest request) {
         return request.repeated() == null
                 ? new StorageMessages.Write(
                         request.key(),
@@ -333,7 +333,7 @@ public final class OwnStorage implements RepairStorage {
         return (wanted, cursor) -> page(new StorageMessages.NextExpired(kind, untilMillis, wanted, cursor));
     }
 
-    private Future<RecordWalk.Page> page(Question<StorageMessages.Slice> next) {
+    private Future<RecordWalk.Page> page(BusMessage<StorageMessages.Slice> next) {
         return ask(next).compose(slice -> {
             try {
                 List<Replicas.Held> records = new ArrayList<>(slice.lines().size());

@@ -1,8 +1,8 @@
 package io.kvorum.node.coordinator;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
-import io.kvorum.bus.Question;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.ReplicaObserver;
@@ -55,8 +55,8 @@ final class RequestService {
         this.ports = ports;
     }
 
-    <A> Future<A> handle(Question<A> question) {
-        return handlers.answer(question);
+    <A> Future<A> handle(BusMessage<A> message) {
+        return handlers.answer(message);
     }
 
     /** A request that needs no more than all members know takes no detour. */

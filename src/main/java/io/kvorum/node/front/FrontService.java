@@ -1,7 +1,7 @@
 package io.kvorum.node.front;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.coordinator.ClusterReplicas;
 import io.kvorum.node.coordinator.CoordinatorService;
@@ -78,14 +78,14 @@ public final class FrontService {
     }
 
     /** Answers what {@link CoordinatorService#request} answers. */
-    public Future<?> request(Question<?> question) {
-        if (!PeerStartupWait.isNeedless(question, service, view)) {
-            return home.ask(question);
+    public Future<?> request(BusMessage<?> message) {
+        if (!PeerStartupWait.isNeedless(message, service, view)) {
+            return home.ask(message);
         }
-        if (question instanceof CoordinatorMessages.Read read) {
+        if (message instanceof CoordinatorMessages.Read read) {
             return read(read);
         }
-        return question instanceof CoordinatorMessages.Write write ? write(write) : home.ask(question);
+        return message instanceof CoordinatorMessages.Write write ? write(write) : home.ask(message);
     }
 
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {

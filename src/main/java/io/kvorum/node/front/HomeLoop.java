@@ -1,7 +1,7 @@
 package io.kvorum.node.front;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -24,13 +24,13 @@ public final class HomeLoop implements FrontLinks.Home {
     }
 
     /** Sends one of {@link FrontMessages}, or hands a client's request over. */
-    public <A> Future<A> ask(Question<A> question) {
-        return bus.ask(question, timeoutMillis);
+    public <A> Future<A> ask(BusMessage<A> message) {
+        return bus.ask(message, timeoutMillis);
     }
 
     /** The same when a replica may already hold the write. The bus of a node that stops says NOT_READY, which would deny that. */
-    <A> Future<A> askAfterSending(Question<A> question) {
-        return ask(question)
+    <A> Future<A> askAfterSending(BusMessage<A> message) {
+        return ask(message)
                 .recover(failure -> Future.failedFuture(
                         ReplicaFailures.is(failure, FailureCode.NOT_READY)
                                 ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, failure.getMessage())

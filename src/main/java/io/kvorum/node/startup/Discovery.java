@@ -1,6 +1,6 @@
 package io.kvorum.node.startup;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.BootstrapDecision;
@@ -137,8 +137,8 @@ public final class Discovery {
     }
 
     /** Answers {@link io.kvorum.bus.CoordinatorMessages} until the node knows its cluster. */
-    public Future<?> handle(Question<?> question) {
-        return newcomer.handle(question);
+    public Future<?> handle(BusMessage<?> message) {
+        return newcomer.handle(message);
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.kvorum.node.startup;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
 import io.kvorum.bus.HandlerTable;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -37,8 +37,8 @@ final class Newcomer {
         this.clock = clock;
     }
 
-    Future<?> handle(Question<?> question) {
-        return handlers.knows(question) ? handlers.answer(question) : refused(FailureCode.NOT_READY);
+    Future<?> handle(BusMessage<?> message) {
+        return handlers.knows(message) ? handlers.answer(message) : refused(FailureCode.NOT_READY);
     }
 
     private static <A> Future<A> refused(FailureCode code) {

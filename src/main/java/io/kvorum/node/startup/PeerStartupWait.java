@@ -1,7 +1,7 @@
 package io.kvorum.node.startup;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.state.NodeView;
@@ -35,22 +35,22 @@ public final class PeerStartupWait {
     /** What a request needs, and by when. */
     private record Demand(Function<Layout, Quorum> quorum, long deadlineNanos) {
         /** Null unless the question is a read, a write or a list. */
-        static Demand of(Question<?> question) {
-            if (question instanceof CoordinatorMessages.Write write) {
+        static Demand of(BusMessage<?> message) {
+            if (message instanceof CoordinatorMessages.Write write) {
                 WriteRequest request = write.request();
                 return ofKey(
                         request.key(),
                         request.needsPaxos() ? QuorumSpec::majority : Layout.required(request.w(), QuorumSpec::w),
                         request.deadlineNanos());
             }
-            if (question instanceof CoordinatorMessages.Read read) {
+            if (message instanceof CoordinatorMessages.Read read) {
                 ReadRequest request = read.request();
                 return ofKey(
                         request.key(),
                         request.isLinearizable() ? QuorumSpec::majority : Layout.required(request.r(), QuorumSpec::r),
                         request.deadlineNanos());
             }
-            if (question instanceof CoordinatorMessages.ListKeys list) {
+            if (message instanceof CoordinatorMessages.ListKeys list) {
                 ToIntFunction<QuorumSpec> r =
                         Layout.required(list.request().options().get(RequestFields.R), QuorumSpec::r);
                 return new Demand(layout -> ofAllKeys(layout, r), list.request().deadlineNanos());
@@ -86,12 +86,12 @@ public final class PeerStartupWait {
     }
 
     /** Whether the question can go on without a look at who may have started. Callable from any thread. */
-    public static boolean isNeedless(Question<?> question, CoordinatorService service, NodeView view) {
+    public static boolean isNeedless(BusMessage<?> message, CoordinatorService service, NodeView view) {
         if (isStarting(service)) {
             return false;
         }
         Peers peers = service.peers();
-        Demand demand = peers.allAnswer() ? null : Demand.of(question);
+        Demand demand = peers.allAnswer() ? null : Demand.of(message);
         return demand == null || demand.quorum().apply(view.layout()).isMetBy(peers::answers);
     }
 
@@ -100,17 +100,17 @@ public final class PeerStartupWait {
     }
 
     /** Puts the wait in front of a handler. {@link Discovery} answers in its place while the node has no cluster. */
-    public Function<Question<?>, Future<?>> before(BiFunction<CoordinatorService, Question<?>, Future<?>> handler) {
-        Function<Question<?>, Future<?>> answer =
-                question -> service.get() == null ? discovery.handle(question) : handler.apply(service.get(), question);
-        return question -> {
-            Demand demand = isNeedless(question, service.get(), view) ? null : Demand.of(question);
+    public Function<BusMessage<?>, Future<?>> before(BiFunction<CoordinatorService, BusMessage<?>, Future<?>> handler) {
+        Function<BusMessage<?>, Future<?>> answer =
+                message -> service.get() == null ? discovery.handle(message) : handler.apply(service.get(), message);
+        return message -> {
+            Demand demand = isNeedless(message, service.get(), view) ? null : Demand.of(message);
             if (demand == null) {
-                return answer.apply(question);
+                return answer.apply(message);
             }
             Promise<Void> over = Promise.promise();
             await(demand, ports.clock().nanoTime(), over);
-            return over.future().compose(waited -> answer.apply(question));
+            return over.future().compose(waited -> answer.apply(message));
         };
     }
 

@@ -1,6 +1,6 @@
 package io.kvorum.node.storage;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.quorum.Step;
 import io.kvorum.replication.repair.PurgeRequest;
@@ -26,51 +26,51 @@ record StorageDemand(List<String> keys, long bytes) {
     private static final int QUESTION_BYTES = 512;
     private static final int KEY_BYTES = 128;
 
-    static StorageDemand of(Question<?> question) {
-        if (question instanceof StorageMessages.AwaitDurable || question instanceof StorageMessages.MintDot) {
+    static StorageDemand of(BusMessage<?> message) {
+        if (message instanceof StorageMessages.AwaitDurable || message instanceof StorageMessages.MintDot) {
             return NONE;
-        } else if (question instanceof StorageMessages.UnlessAbandoned guarded) {
+        } else if (message instanceof StorageMessages.UnlessAbandoned guarded) {
             return of(guarded.write());
-        } else if (question instanceof StorageMessages.Write write) {
+        } else if (message instanceof StorageMessages.Write write) {
             return ofKey(write.key(), write.value());
-        } else if (question instanceof StorageMessages.ChangeExpiry change) {
+        } else if (message instanceof StorageMessages.ChangeExpiry change) {
             return ofKey(change.key(), change.value());
-        } else if (question instanceof Question.AboutKey<?> about) {
+        } else if (message instanceof BusMessage.AboutKey<?> about) {
             return ofKey(about.key(), null);
-        } else if (question instanceof Question.AboutKeys<?> about) {
+        } else if (message instanceof BusMessage.AboutKeys<?> about) {
             return ofSeveral(about);
         }
-        boolean scans = question instanceof StorageMessages.ListKeys
-                || question instanceof StorageMessages.GetDigests
-                || question instanceof StorageMessages.ScanBuckets
-                || question instanceof StorageMessages.NextExpired
-                || question instanceof StorageMessages.DropExpiredValues;
+        boolean scans = message instanceof StorageMessages.ListKeys
+                || message instanceof StorageMessages.GetDigests
+                || message instanceof StorageMessages.ScanBuckets
+                || message instanceof StorageMessages.NextExpired
+                || message instanceof StorageMessages.DropExpiredValues;
         // StoreWalks limits the other scans.
         return scans ? ofKeys(Stream.empty(), 0) : NONE;
     }
 
-    private static StorageDemand ofSeveral(Question.AboutKeys<?> question) {
-        if (question instanceof StorageMessages.Fetch fetch) {
+    private static StorageDemand ofSeveral(BusMessage.AboutKeys<?> message) {
+        if (message instanceof StorageMessages.Fetch fetch) {
             return ofKeys(fetch.wanted().stream().map(StorageMessages.Wanted::key), 0);
-        } else if (question instanceof StorageMessages.Merge merge) {
+        } else if (message instanceof StorageMessages.Merge merge) {
             return ofRecords(merge.records());
-        } else if (question instanceof StorageMessages.MergeOfDeparted merge) {
+        } else if (message instanceof StorageMessages.MergeOfDeparted merge) {
             return ofRecords(merge.records());
-        } else if (question instanceof StorageMessages.Receive receive) {
+        } else if (message instanceof StorageMessages.Receive receive) {
             return ofRecords(receive.records());
-        } else if (question instanceof StorageMessages.TakeSteps take) {
+        } else if (message instanceof StorageMessages.TakeSteps take) {
             return ofKeys(
                     take.steps().stream().map(Step::key),
                     length(take.steps().stream().map(Step::record).filter(Objects::nonNull)));
-        } else if (question instanceof StorageMessages.Purge purge) {
+        } else if (message instanceof StorageMessages.Purge purge) {
             return ofKeys(purge.request().tombstones().stream().map(PurgeRequest.Tombstone::key), 0);
-        } else if (question instanceof StorageMessages.PurgeReserved purge) {
+        } else if (message instanceof StorageMessages.PurgeReserved purge) {
             return ofKeys(purge.request().keys().stream(), 0);
-        } else if (question instanceof StorageMessages.AskJournal ask) {
+        } else if (message instanceof StorageMessages.AskJournal ask) {
             return ofKeys(filters(ask.request()).filter(KeyFilter::exact).map(KeyFilter::prefix), 0);
         }
         throw new IllegalArgumentException(
-                "Unknown storage message type " + question.getClass().getName() + ". Report this as a bug");
+                "Unknown storage message type " + message.getClass().getName() + ". Report this as a bug");
     }
 
     private static Stream<KeyFilter> filters(JournalMessages.Request request) {

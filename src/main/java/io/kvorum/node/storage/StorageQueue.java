@@ -1,6 +1,6 @@
 package io.kvorum.node.storage;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -25,7 +25,7 @@ import java.util.function.Function;
  * single read of a disk can stall for 100 ms. A question that is refused here has had no effect.
  */
 public final class StorageQueue {
-    private final Function<Question<?>, Future<?>> service;
+    private final Function<BusMessage<?>, Future<?>> service;
     private final Prefetcher prefetcher;
     private final Executor storeThread;
     private final Clock clock;
@@ -37,7 +37,7 @@ public final class StorageQueue {
     private final Map<String, Waiting> lastOfKey = new HashMap<>();
 
     private static final class Waiting {
-        private final Question<?> question;
+        private final BusMessage<?> message;
         private final StorageDemand demand;
         private final long arrivedNanos;
         private final Promise<Object> answer = Promise.promise();
@@ -45,8 +45,8 @@ public final class StorageQueue {
         /** Its own prefetch, and each key on which it has a predecessor. */
         private int obstacles = 1;
 
-        Waiting(Question<?> question, StorageDemand demand, long arrivedNanos) {
-            this.question = question;
+        Waiting(BusMessage<?> message, StorageDemand demand, long arrivedNanos) {
+            this.message = message;
             this.demand = demand;
             this.arrivedNanos = arrivedNanos;
         }
@@ -58,7 +58,7 @@ public final class StorageQueue {
      * @param maxWaitMillis a question that has waited longer is refused: its asker has given up
      */
     StorageQueue(
-            Function<Question<?>, Future<?>> service,
+            Function<BusMessage<?>, Future<?>> service,
             Prefetcher prefetcher,
             Executor storeThread,
             Clock clock,
@@ -73,15 +73,15 @@ public final class StorageQueue {
     }
 
     /** Takes a question on the verticle's loop. The answer may come on the store's thread. */
-    public Future<?> handle(Question<?> question) {
-        StorageDemand demand = StorageDemand.of(question);
+    public Future<?> handle(BusMessage<?> message) {
+        StorageDemand demand = StorageDemand.of(message);
         long held = bytes.get();
         if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > maxBytes) {
             return Future.failedFuture(overloaded("The request was rejected because the storage queue is full (" + held
                     + " of " + maxBytes + " bytes in use)"));
         }
         bytes.addAndGet(demand.bytes());
-        Waiting waiting = new Waiting(question, demand, clock.nanoTime());
+        Waiting waiting = new Waiting(message, demand, clock.nanoTime());
         storeThread.execute(() -> enqueue(waiting));
         return waiting.answer.future();
     }
@@ -122,7 +122,7 @@ public final class StorageQueue {
             return Future.failedFuture(overloaded("The request was rejected after waiting " + waitedMillis + " ms"));
         }
         try {
-            return service.apply(waiting.question);
+            return service.apply(waiting.message);
         } catch (RuntimeException | OutOfMemoryError e) {
             // Later questions about the same keys would wait for ever.
             return Future.failedFuture(e);

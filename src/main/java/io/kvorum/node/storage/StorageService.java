@@ -1,7 +1,7 @@
 package io.kvorum.node.storage;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.HandlerTable;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.bus.StorageMessages.Found;
 import io.kvorum.failure.FailureCode;
@@ -212,8 +212,8 @@ public final class StorageService {
      *
      * @throws KvorumException when the question was refused and nothing happened
      */
-    public <A> Future<A> handle(Question<A> question) {
-        return handlers.answer(question);
+    public <A> Future<A> handle(BusMessage<A> message) {
+        return handlers.answer(message);
     }
 
     private Future<Appended> write(StorageMessages.Write write) {

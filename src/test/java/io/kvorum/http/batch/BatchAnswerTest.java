@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.gateway.Admission;
@@ -49,7 +49,7 @@ class BatchAnswerTest {
     private final class Coordinator implements Bus {
         @Override
         @SuppressWarnings("unchecked")
-        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             Promise<Object> answer = Promise.promise();
             asked.add(answer);
             if (answering) {
@@ -59,7 +59,7 @@ class BatchAnswerTest {
         }
 
         @Override
-        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             throw new UnsupportedOperationException();
         }
     }

@@ -3,8 +3,8 @@ package io.kvorum.http.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
@@ -43,12 +43,12 @@ class TransferRoutesTest {
         Bus empty = new Bus() {
             @Override
             @SuppressWarnings("unchecked")
-            public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+            public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
                 return (Future<A>) Future.succeededFuture(new Slice(List.of(), List.of(), null, 0));
             }
 
             @Override
-            public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+            public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
                 throw new UnsupportedOperationException("Only the routes ask here");
             }
         };

@@ -3,9 +3,9 @@ package io.kvorum.node.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.RenewActor;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Incarnation;
@@ -49,7 +49,7 @@ class CoordinatorServiceTest {
 
     private final Bus storage = new Bus() {
         @Override
-        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             if (question instanceof RenewActor) {
                 assertThat(view.readGate().stateSince(2)).isEqualTo(TransferPage.State.RECEIVING);
                 seenAtTheGate.add(view.topology());
@@ -58,7 +58,7 @@ class CoordinatorServiceTest {
         }
 
         @Override
-        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             throw new UnsupportedOperationException("The test asks the service itself");
         }
     };
@@ -102,7 +102,7 @@ class CoordinatorServiceTest {
         CoordinatorService service = started(both);
         assertThat(view.topology()).isEqualTo(both);
 
-        service.matters().answer(new Leave("node2"));
+        service.clusterHandlers().answer(new Leave("node2"));
 
         assertThat(seenAtTheGate).containsExactly(both);
         assertThat(view.topology().memberIds()).containsExactly("node1");

@@ -3,8 +3,8 @@ package io.kvorum.node.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.bus.StorageMessages.Found;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class OwnStorageTest {
     private final KvorumException stuck = new KvorumException(FailureCode.OUTCOME_UNKNOWN, "No answer in time");
 
-    private final List<Question<?>> asked = new ArrayList<>();
+    private final List<BusMessage<?>> asked = new ArrayList<>();
     private final List<Promise<?>> answers = new ArrayList<>();
     private final List<Long> timeouts = new ArrayList<>();
     private final ManualClock clock = new ManualClock();
@@ -51,7 +51,7 @@ class OwnStorageTest {
     private final NodeBus bus = new NodeBus(
             new Bus() {
                 @Override
-                public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+                public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
                     Promise<A> answer = Promise.promise();
                     asked.add(question);
                     timeouts.add(timeoutMillis);
@@ -60,7 +60,7 @@ class OwnStorageTest {
                 }
 
                 @Override
-                public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+                public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
                     throw new UnsupportedOperationException("The test answers");
                 }
             },

@@ -3,8 +3,8 @@ package io.kvorum.node.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -21,12 +21,12 @@ class HomeLoopTest {
 
     private static final class DesertedBus implements Bus {
         @Override
-        public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "Nobody listens at " + address));
         }
 
         @Override
-        public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+        public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             throw new UnsupportedOperationException("Nobody answers");
         }
     }

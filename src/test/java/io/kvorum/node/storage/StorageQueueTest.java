@@ -2,7 +2,7 @@ package io.kvorum.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -21,7 +21,7 @@ class StorageQueueTest {
     private static final int MAX_WAIT_MILLIS = 1_000;
 
     private final ManualClock clock = new ManualClock();
-    private final List<Question<?>> answered = new ArrayList<>();
+    private final List<BusMessage<?>> answered = new ArrayList<>();
     private final List<Runnable> prefetches = new ArrayList<>();
     private final Prefetcher prefetcher = new Prefetcher() {
         @Override
@@ -32,7 +32,7 @@ class StorageQueueTest {
     private final StorageQueue queue =
             new StorageQueue(this::answer, prefetcher, Runnable::run, clock, MAX_BYTES, MAX_WAIT_MILLIS);
 
-    private Future<?> answer(Question<?> question) {
+    private Future<?> answer(BusMessage<?> question) {
         if (question instanceof StorageMessages.Forget) {
             throw new IllegalStateException("broken");
         }
@@ -40,7 +40,7 @@ class StorageQueueTest {
         return Future.succeededFuture();
     }
 
-    private static Question<?> fetch(String... keys) {
+    private static BusMessage<?> fetch(String... keys) {
         return new StorageMessages.Fetch(
                 Stream.of(keys)
                         .map(key -> new StorageMessages.Wanted(key, null))
@@ -80,7 +80,7 @@ class StorageQueueTest {
 
     @Test
     void full_queue_and_long_wait_refuse_all_but_the_question_about_an_appended_write() {
-        Question<?> await = new StorageMessages.AwaitDurable("k", 1);
+        BusMessage<?> await = new StorageMessages.AwaitDurable("k", 1);
         Future<?> overdue = queue.handle(new StorageMessages.Write("k", Value.text("v".repeat(MAX_BYTES)), null));
         assertOverloaded(queue.handle(fetch("other")));
         queue.handle(await);

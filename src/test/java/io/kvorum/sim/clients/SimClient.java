@@ -1,7 +1,7 @@
 package io.kvorum.sim.clients;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.check.History;
 import io.kvorum.check.Seen;
 import io.kvorum.check.Violation;
@@ -288,7 +288,7 @@ public final class SimClient {
     }
 
     /** Calls a node; the answer is null when none will come. */
-    public <A> void call(SimNode node, Question<A> question, Consumer<Future<A>> answered) {
+    public <A> void call(SimNode node, BusMessage<A> question, Consumer<Future<A>> answered) {
         long began = cluster.time().nowNanos();
         SimProcess incarnation = node.process();
         boolean[] ended = new boolean[1];
@@ -323,14 +323,14 @@ public final class SimClient {
     }
 
     /** Writes that queued at a key's home before a switch stay there, and their rounds compete with those of the new home. */
-    private static boolean isQueuedAtFormerReplica(SimNode node, Question<?> question, KvorumException failure) {
+    private static boolean isQueuedAtFormerReplica(SimNode node, BusMessage<?> question, KvorumException failure) {
         return failure.code() == FailureCode.OVERLOADED
                 && question instanceof CoordinatorMessages.Write write
                 && write.request().needsPaxos()
                 && !node.process().replicasOf(write.request().key()).contains(node.id());
     }
 
-    private void requireNoFailureWithoutFault(SimNode node, Question<?> question, Throwable failure) {
+    private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> question, Throwable failure) {
         if (cluster.isCalm()
                 && failure instanceof KvorumException known
                 && !ANSWERS.contains(known.code())
@@ -343,7 +343,7 @@ public final class SimClient {
         }
     }
 
-    private void requireSoon(SimNode node, Question<?> question, long began) {
+    private void requireSoon(SimNode node, BusMessage<?> question, long began) {
         long tookMillis = (cluster.time().nowNanos() - began) / 1_000_000;
         if (tookMillis > SimSettings.TIMEOUT_MILLIS + SOON_MILLIS && !node.wasPausedSince(began)) {
             cluster.broken(new Violation(

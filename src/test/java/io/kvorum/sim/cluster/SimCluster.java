@@ -1,6 +1,6 @@
 package io.kvorum.sim.cluster;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.History;
 import io.kvorum.check.Registers;
@@ -471,7 +471,7 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
-    void askedInside(Question<?> question) {
+    void askedInside(BusMessage<?> question) {
         if (question instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
                     .values()

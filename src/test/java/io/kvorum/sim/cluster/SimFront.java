@@ -1,8 +1,8 @@
 package io.kvorum.sim.cluster;
 
 import io.kvorum.bus.Bus;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.front.FrontService;
@@ -73,7 +73,7 @@ final class SimFront implements Bus {
     }
 
     @Override
-    public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+    public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
         if (address.equals(ownAddress)) {
             coverage.count("front loop took a request");
             return ofProcess.ask(address, question, timeoutMillis);
@@ -85,7 +85,7 @@ final class SimFront implements Bus {
     }
 
     @Override
-    public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+    public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
         ownAddress = address;
         return ofProcess.serve(address, handler);
     }

@@ -1,6 +1,6 @@
 package io.kvorum.sim.cluster;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
@@ -307,7 +307,7 @@ public final class SimNode {
     }
 
     /** Hands a client's request to the process. */
-    public <A> void receive(Question<A> question, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
+    public <A> void receive(BusMessage<A> question, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
         SimProcess incarnation = process;
         loop.run(() -> incarnation.receive(incarnation.request(question, timeoutMillis), answered, reset));
     }

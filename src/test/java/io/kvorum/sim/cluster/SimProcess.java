@@ -1,8 +1,8 @@
 package io.kvorum.sim.cluster;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StatusMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.BootstrapDecision;
@@ -174,8 +174,8 @@ public final class SimProcess {
                     discovery = Discovery.of(config, stored, address, view, ports);
                     PeerStartupWait wait = new PeerStartupWait(discovery, () -> coordinator, view, ports, timers);
                     ports.bus().serve(NodeBus.Part.REQUESTS, wait.before(CoordinatorService::request));
-                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, question) -> begun.matters()
-                            .answer(question)));
+                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, message) -> begun.clusterHandlers()
+                            .answer(message)));
                     read.complete();
                 },
                 read::fail);
@@ -204,7 +204,7 @@ public final class SimProcess {
         return read.future().compose(starting -> {
             coordinator = new CoordinatorService(
                     config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
-            coordinator.matters().on(StatusMessages.GetStatus.class, get -> status());
+            coordinator.clusterHandlers().on(StatusMessages.GetStatus.class, get -> status());
             fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
             return coordinator.start(timers);
         });
@@ -269,7 +269,7 @@ public final class SimProcess {
     /** What {@code cluster status} says of a move; null when none is left. */
     public MoveStatus moveStatus() {
         return coordinator
-                .matters()
+                .clusterHandlers()
                 .answer(new CoordinatorMessages.GetCluster())
                 .result()
                 .move();
@@ -303,8 +303,8 @@ public final class SimProcess {
     }
 
     /** Asks the coordinator, as a client's request over HTTP does. */
-    public <A> Future<A> request(Question<A> question, long timeoutMillis) {
-        return busOfAnyServer().ask(question, timeoutMillis + REQUEST_GRACE_MILLIS);
+    public <A> Future<A> request(BusMessage<A> message, long timeoutMillis) {
+        return busOfAnyServer().ask(message, timeoutMillis + REQUEST_GRACE_MILLIS);
     }
 
     /**

@@ -2,8 +2,8 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
@@ -68,7 +68,7 @@ class ChangedEndsTest {
             return cluster.nodes().get(random.nextInt(settings.nodes()));
         }
 
-        private <A> void ask(Question<A> question, Consumer<Future<A>> answered) {
+        private <A> void ask(BusMessage<A> question, Consumer<Future<A>> answered) {
             anyNode()
                     .receive(
                             question,

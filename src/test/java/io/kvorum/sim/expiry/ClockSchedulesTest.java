@@ -2,8 +2,8 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Registers;
@@ -116,7 +116,7 @@ class ClockSchedulesTest {
         return node.process().clock().state();
     }
 
-    private <A> Future<A> ask(SimNode node, Question<A> question) {
+    private <A> Future<A> ask(SimNode node, BusMessage<A> question) {
         List<Future<A>> answer = new ArrayList<>();
         client.call(node, question, answer::add);
         until(() -> !answer.isEmpty());

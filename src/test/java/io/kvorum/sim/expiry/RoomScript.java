@@ -2,8 +2,8 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.request.ETags;
@@ -139,7 +139,7 @@ final class RoomScript {
         return cluster.time().nowNanos() + 2 * SECOND;
     }
 
-    <A> Future<A> ask(SimNode node, Question<A> question) {
+    <A> Future<A> ask(SimNode node, BusMessage<A> question) {
         Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
         assertThat(cluster.time().runUntil(answer::isComplete, 10 * SECOND)).isTrue();
         return answer;

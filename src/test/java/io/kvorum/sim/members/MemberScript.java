@@ -2,8 +2,8 @@ package io.kvorum.sim.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VotingStatus;
@@ -284,13 +284,13 @@ public final class MemberScript {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * MILLI / 2;
     }
 
-    <A> A must(int at, Question<A> question) {
+    <A> A must(int at, BusMessage<A> question) {
         Future<A> answer = ask(at, question);
         assertThat(answer.cause()).isNull();
         return answer.result();
     }
 
-    private <A> Future<A> ask(int at, Question<A> question) {
+    private <A> Future<A> ask(int at, BusMessage<A> question) {
         Future<A> answer = node(at).process().request(question, SimSettings.TIMEOUT_MILLIS);
         until("an answer", answer::isComplete);
         return answer;

@@ -1,7 +1,7 @@
 package io.kvorum.sim.moves;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.ETags;
 import io.kvorum.request.ListEntry;
@@ -91,7 +91,7 @@ public record MoveClient(MoveScript script) {
     }
 
     /** Waits a little longer than the deadline, to hear the node's own verdict. */
-    private <A> Future<A> ask(int at, Question<A> question) {
+    private <A> Future<A> ask(int at, BusMessage<A> question) {
         return script.ask(at, question, TIMEOUT_MILLIS + 100);
     }
 

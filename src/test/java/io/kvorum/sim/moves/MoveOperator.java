@@ -1,7 +1,7 @@
 package io.kvorum.sim.moves;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -230,7 +230,7 @@ final class MoveOperator {
         }
     }
 
-    private void insist(Question<?> question, int ofTurn) {
+    private void insist(BusMessage<?> question, int ofTurn) {
         unanswered++;
         ask(anyMember(), question, succeeded -> cluster.time().after(succeeded ? 0 : AGAIN_NANOS, () -> {
             unanswered--;
@@ -246,7 +246,7 @@ final class MoveOperator {
     }
 
     /** @param ended hears once whether the node has agreed, or has had nothing left to cancel after a switch */
-    void ask(SimNode node, Question<?> question, Consumer<Boolean> ended) {
+    void ask(SimNode node, BusMessage<?> question, Consumer<Boolean> ended) {
         if (!node.isUp()) {
             ended.accept(false);
             return;
@@ -271,7 +271,7 @@ final class MoveOperator {
         });
     }
 
-    private static boolean isLateCancel(Question<?> question, Throwable failure) {
+    private static boolean isLateCancel(BusMessage<?> question, Throwable failure) {
         return question instanceof CoordinatorMessages.CancelMove
                 && failure instanceof KvorumException known
                 && known.code() == FailureCode.MEMBER_CONFLICT;

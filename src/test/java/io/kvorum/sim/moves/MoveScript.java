@@ -2,8 +2,8 @@ package io.kvorum.sim.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Topology;
@@ -246,7 +246,7 @@ public final class MoveScript {
         return command(at, new CoordinatorMessages.CancelMove());
     }
 
-    String command(int at, Question<?> question) {
+    String command(int at, BusMessage<?> question) {
         return outcome(ask(at, question, COMMAND_MILLIS).map("ok"));
     }
 
@@ -362,7 +362,7 @@ public final class MoveScript {
     }
 
     /** Fails like a client's connection when the node dies or stays silent. */
-    <A> Future<A> ask(int at, Question<A> question, long timeoutMillis) {
+    <A> Future<A> ask(int at, BusMessage<A> question, long timeoutMillis) {
         Promise<A> answer = Promise.promise();
         Runnable lost = () -> answer.tryFail(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "no answer"));
         SimTime.Cancel alarm = cluster.time().after(timeoutMillis * MILLI, lost);
@@ -370,7 +370,7 @@ public final class MoveScript {
         return answer.future().onComplete(ended -> alarm.cancel());
     }
 
-    public <A> A must(int at, Question<A> question) {
+    public <A> A must(int at, BusMessage<A> question) {
         Future<A> answer = ask(at, question, COMMAND_MILLIS);
         until("an answer", answer::isComplete);
         assertThat(answer.cause()).isNull();

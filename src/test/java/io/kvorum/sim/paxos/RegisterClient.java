@@ -1,7 +1,7 @@
 package io.kvorum.sim.paxos;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Violation;
@@ -95,7 +95,7 @@ public final class RegisterClient {
         client.send(node, request, (last, answer) -> answered.accept(told(answer, done -> written(asked, done))));
     }
 
-    private Question<ReadAnswer> read(String key, Asked asked, boolean here) {
+    private BusMessage<ReadAnswer> read(String key, Asked asked, boolean here) {
         if (asked.verb() == Asked.Verb.GET) {
             return new CoordinatorMessages.Read(Requests.read(key, null, client.deadline()));
         }

@@ -2,7 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Registers;
@@ -258,7 +258,7 @@ public final class Script {
         return answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0);
     }
 
-    <A> A answer(SimNode node, Question<A> question) {
+    <A> A answer(SimNode node, BusMessage<A> question) {
         Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
         until("an answer", answer::isComplete);
         assertThat(answer.cause()).isNull();

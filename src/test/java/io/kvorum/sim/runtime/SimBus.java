@@ -1,7 +1,7 @@
 package io.kvorum.sim.runtime;
 
 import io.kvorum.bus.Bus;
-import io.kvorum.bus.Question;
+import io.kvorum.bus.BusMessage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
@@ -16,8 +16,8 @@ import java.util.function.Function;
 public final class SimBus implements Bus {
     private final SimLoop loop;
     private final Consumer<Throwable> surprised;
-    private Consumer<Question<?>> spy = question -> {};
-    private final Map<String, Function<Question<?>, Future<?>>> handlers = new TreeMap<>();
+    private Consumer<BusMessage<?>> spy = question -> {};
+    private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
     /** @param surprised told of failures that are no {@link KvorumException}, as the log would be */
     public SimBus(SimLoop loop, Consumer<Throwable> surprised) {
@@ -26,7 +26,7 @@ public final class SimBus implements Bus {
     }
 
     @Override
-    public Registration serve(String address, Function<Question<?>, Future<?>> handler) {
+    public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
         handlers.put(address, handler);
         return () -> {
             handlers.remove(address);
@@ -35,7 +35,7 @@ public final class SimBus implements Bus {
     }
 
     /** Sets who sees each question. */
-    public void onQuestion(Consumer<Question<?>> other) {
+    public void onQuestion(Consumer<BusMessage<?>> other) {
         spy = other;
     }
 
@@ -44,7 +44,7 @@ public final class SimBus implements Bus {
     }
 
     @Override
-    public <A> Future<A> ask(String address, Question<A> question, long timeoutMillis) {
+    public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
         return ask(address, question, timeoutMillis, loop::later, loop::later);
     }
 
@@ -52,13 +52,13 @@ public final class SimBus implements Bus {
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(
             String address,
-            Question<A> question,
+            BusMessage<A> question,
             long timeoutMillis,
             Consumer<Runnable> there,
             Consumer<Runnable> back) {
         spy.accept(question);
         Promise<A> answer = Promise.promise();
-        Function<Question<?>, Future<?>> handler = handlers.get(address);
+        Function<BusMessage<?>, Future<?>> handler = handlers.get(address);
         if (handler == null) {
             loop.later(() -> answer.tryFail(new KvorumException(
                     FailureCode.NOT_READY, "The node is starting or stopping: nobody listens at " + address)));
@@ -80,7 +80,7 @@ public final class SimBus implements Bus {
         return answer.future();
     }
 
-    private static Future<?> handled(Function<Question<?>, Future<?>> handler, Question<?> question) {
+    private static Future<?> handled(Function<BusMessage<?>, Future<?>> handler, BusMessage<?> question) {
         try {
             return handler.apply(question);
         } catch (RuntimeException e) {

@@ -3,8 +3,8 @@ package io.kvorum.sim.watch;
 import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.NodeHealth.Diagnosis;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
@@ -49,7 +49,7 @@ class SickNodeSchedulesTest {
         return script.node(1).clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     }
 
-    private <A> Future<A> begin(Question<A> question) {
+    private <A> Future<A> begin(BusMessage<A> question) {
         return script.node(1).process().request(question, TIMEOUT_MILLIS);
     }
 

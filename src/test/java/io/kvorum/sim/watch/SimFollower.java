@@ -1,9 +1,9 @@
 package io.kvorum.sim.watch;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.Follow;
 import io.kvorum.bus.CoordinatorMessages.NextEvents;
 import io.kvorum.bus.CoordinatorMessages.Unfollow;
-import io.kvorum.bus.Question;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.failure.FailureCode;
@@ -206,7 +206,7 @@ public final class SimFollower {
             }
         }
 
-        private <A> void ask(Question<A> question, Consumer<A> answered) {
+        private <A> void ask(BusMessage<A> question, Consumer<A> answered) {
             if (node.process() != incarnation) {
                 end();
                 return;

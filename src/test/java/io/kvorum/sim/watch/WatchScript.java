@@ -2,8 +2,8 @@ package io.kvorum.sim.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.bus.Question;
 import io.kvorum.cluster.Member;
 import io.kvorum.peer.Wire;
 import io.kvorum.quorum.QuorumLevel;
@@ -178,7 +178,7 @@ final class WatchScript {
         ask(1, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
     }
 
-    <A> A ask(int at, Question<A> question) {
+    <A> A ask(int at, BusMessage<A> question) {
         Future<A> answer = node(at).process().request(question, 10_000);
         until("an answer", answer::isComplete);
         assertThat(answer.cause()).isNull();

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class QuestionTest {
+class BusMessageTest {
     private static final Set<Class<?>> INCOMPLETE = Set.of(Future.class, Completable.class, Supplier.class);
 
     private static List<Type> answers() {
@@ -25,7 +25,7 @@ class QuestionTest {
                 .flatMap(message -> Stream.of(message.getGenericInterfaces()))
                 .forEach(asked -> {
                     if (asked instanceof ParameterizedType kind
-                            && Question.class.isAssignableFrom((Class<?>) kind.getRawType())) {
+                            && BusMessage.class.isAssignableFrom((Class<?>) kind.getRawType())) {
                         answers.add(kind.getActualTypeArguments()[0]);
                     }
                 });

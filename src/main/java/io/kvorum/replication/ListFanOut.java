@@ -16,7 +16,7 @@ import java.util.function.ToIntFunction;
  * One question to the members for the next keys of a list. All are asked but N - R of them, so that every key has R replicas among
  * them; and the others too once one fails, cannot tell of all its keys, or takes longer than is usual. During a move all are asked.
  */
-final class ListQuestion {
+final class ListFanOut {
     /** How often a list looks whether the members that it waits for are known to be down by now. */
     private static final long LOOK_MILLIS = 100;
 
@@ -47,7 +47,7 @@ final class ListQuestion {
      * @param order all members, in which they are asked
      * @param required so many replicas of each key must answer
      */
-    ListQuestion(
+    ListFanOut(
             KeysRequest question,
             long deadlineNanos,
             Layout layout,
