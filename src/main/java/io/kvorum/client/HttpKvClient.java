@@ -1,10 +1,10 @@
 package io.kvorum.client;
 
 import io.kvorum.client.http.DetachedAnswers;
+import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.HttpRequests;
 import io.kvorum.client.http.Payload;
-import io.kvorum.client.http.PlainAnswers;
 import io.kvorum.client.http.SinglePayload;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
@@ -60,7 +60,7 @@ final class HttpKvClient extends AbstractKvClient {
         if (answer.status() == 200 && answer.detached()) {
             return DetachedAnswers.get(key, answer);
         }
-        GetResult plain = answer.status() == 200 ? PlainAnswers.getOrNull(key, answer) : null;
+        GetResult plain = answer.status() == 200 ? FastAnswers.getOrNull(key, answer) : null;
         if (plain != null) {
             return plain;
         }
@@ -82,7 +82,7 @@ final class HttpKvClient extends AbstractKvClient {
     @Override
     Future<PutResult> put(KvRequest request) {
         return transport.sendOfKey(request, answer -> {
-            PutResult plain = PlainAnswers.putOrNull(request.key(), answer);
+            PutResult plain = FastAnswers.putOrNull(request.key(), answer);
             return plain != null ? plain : written(request, answer, Answers::put);
         });
     }
@@ -109,7 +109,7 @@ final class HttpKvClient extends AbstractKvClient {
     }
 
     private static KeyPage pageAnswer(HttpCall.Answer answer) {
-        KeyPage plain = PlainAnswers.pageOrNull(answer);
+        KeyPage plain = FastAnswers.pageOrNull(answer);
         if (plain != null) {
             return plain;
         }

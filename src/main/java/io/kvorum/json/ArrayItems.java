@@ -12,7 +12,7 @@ import java.util.Arrays;
 
 /**
  * The items of a JSON array, each in the bytes that it came in. All of the array is checked before the first item can be had: whoever
- * acts on the items has not begun when one of the last is broken. {@link PlainDocument} checks the items. At the first that it does not
+ * acts on the items has not begun when one of the last is broken. {@link FastDocument} checks the items. At the first that it does not
  * take, a parser begins anew, and says what is wrong.
  */
 public final class ArrayItems {
@@ -32,7 +32,7 @@ public final class ArrayItems {
     public ArrayItems(String what, byte[] json) {
         this.what = what;
         this.json = json;
-        int first = PlainDocument.spaceEnd(json, 0);
+        int first = FastDocument.spaceEnd(json, 0);
         if (has(first, '[')) {
             at = first + 1;
         } else {
@@ -69,8 +69,8 @@ public final class ArrayItems {
     private boolean checkPlain(int bytes) {
         long stop = (long) at + bytes;
         while (at < stop) {
-            int end = PlainDocument.spaceEnd(json, PlainDocument.end(json, PlainDocument.spaceEnd(json, at)));
-            if (has(end, ']') && PlainDocument.spaceEnd(json, end + 1) == json.length) {
+            int end = FastDocument.spaceEnd(json, FastDocument.end(json, FastDocument.spaceEnd(json, at)));
+            if (has(end, ']') && FastDocument.spaceEnd(json, end + 1) == json.length) {
                 return true;
             }
             if (!has(end, ',')) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Writes a JSON object to memory. Clients' values go through {@code version.PlainJson} instead, which need not decode them. */
+/** Writes a JSON object to memory. Clients' values go through {@code version.FastJson} instead, which need not decode them. */
 public final class JsonBytes {
     private static final JsonFactory JSON = new JsonFactory();
 

@@ -75,7 +75,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         if (body.length == 0) {
             throw invalid(what + " is empty; expected " + example);
         }
-        Map<String, Object> plain = PlainObject.readOrNull(body, members);
+        Map<String, Object> plain = FastObject.readOrNull(body, members);
         return plain != null ? new JsonFields(plain) : parse(body);
     }
 
@@ -92,7 +92,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
      * @throws KvorumException INVALID_REQUEST when it is not exactly one JSON value
      */
     public static JsonFields readAny(String what, String member, byte[] body) {
-        Object plain = PlainObject.readAnyOrNull(body);
+        Object plain = FastObject.readAnyOrNull(body);
         return plain != null ? new JsonFields(Map.of(member, plain)) : parseAny(what, member, body);
     }
 

@@ -11,8 +11,8 @@ import io.kvorum.json.ByteScan;
 import io.kvorum.json.JsonShape;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.RequestRules;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.PlainJson;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.RecordDigest;
@@ -73,7 +73,7 @@ public final class FetchCodec {
 
     /** The request's body. */
     public static Buffer encodeRequest(List<Asked> asked) {
-        PlainJson body = new PlainJson(80 * asked.size());
+        FastJson body = new FastJson(80 * asked.size());
         for (Asked one : asked) {
             byte[] key = one.key().getBytes(StandardCharsets.UTF_8);
             if (one.held() == null) {

@@ -21,9 +21,9 @@ import io.kvorum.request.ValueJson;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Attributes;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.PlainJson;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.StrictJson;
@@ -80,7 +80,7 @@ public final class ForwardCodec {
 
     /** The request's body. */
     public static byte[] encodeRequest(WriteRequest request) {
-        PlainJson json = new PlainJson(ENVELOPE + ValueJson.room(request.value()));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.room(request.value()));
         json.put('{');
         json.putMember("key", request.key());
         if (request.isDelete()) {

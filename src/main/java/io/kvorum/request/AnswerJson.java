@@ -5,8 +5,8 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.PlainJson;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
@@ -115,7 +115,7 @@ public final class AnswerJson {
     private static byte[] found(ReadAnswer answer, String context, String etag) {
         Versioned state = answer.versioned();
         Sibling only = onlyValue(state);
-        PlainJson json = begin(answer.key(), only != null ? ValueJson.room(only.value()) : room(state.siblings()));
+        FastJson json = begin(answer.key(), only != null ? ValueJson.room(only.value()) : room(state.siblings()));
         if (only != null) {
             ValueJson.putInAnswer(json, only.value());
             putExpires(json, only.expiresMillis());
@@ -132,7 +132,7 @@ public final class AnswerJson {
     /** The line that precedes the key's only value in the {@link DetachedForm}. */
     public static byte[] foundDetached(ReadAnswer answer, String context) {
         Sibling only = onlyValue(answer.versioned());
-        PlainJson json = begin(answer.key(), 0);
+        FastJson json = begin(answer.key(), 0);
         json.putMember(DetachedForm.BYTES, only.value().bytes().length);
         if (only.value().isJson()) {
             json.putMember(DetachedForm.JSON, true);
@@ -150,7 +150,7 @@ public final class AnswerJson {
      * @param context null when nothing was ever seen of the key
      */
     public static byte[] absent(ReadAnswer answer, String context) {
-        PlainJson json = begin(answer.key(), 0);
+        FastJson json = begin(answer.key(), 0);
         json.putMember("found", false);
         return end(json, context, null, new Shown(answer.quorumResult(), ANSWERED));
     }
@@ -233,7 +233,7 @@ public final class AnswerJson {
 
     private static byte[] write(WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
         List<Sibling> siblings = answer.versioned().siblings();
-        PlainJson json = begin(answer.key(), returnBody || siblings.size() > 1 ? room(siblings) : 0);
+        FastJson json = begin(answer.key(), returnBody || siblings.size() > 1 ? room(siblings) : 0);
         if (deleted) {
             json.putMember("deleted", true);
         }
@@ -258,18 +258,18 @@ public final class AnswerJson {
         return room;
     }
 
-    private static PlainJson begin(String key, int valueRoom) {
-        PlainJson json = new PlainJson(ENVELOPE + key.length() + valueRoom);
+    private static FastJson begin(String key, int valueRoom) {
+        FastJson json = new FastJson(ENVELOPE + key.length() + valueRoom);
         putKey(json, key);
         return json;
     }
 
     /** Opens an object with its member {@code key}. */
-    static void putKey(PlainJson json, String key) {
+    static void putKey(FastJson json, String key) {
         putText(json, KEY, key);
     }
 
-    static void putSiblings(PlainJson json, List<Sibling> siblings) {
+    static void putSiblings(FastJson json, List<Sibling> siblings) {
         json.putName("siblings");
         json.put('[');
         for (Sibling sibling : siblings) {
@@ -293,26 +293,26 @@ public final class AnswerJson {
     }
 
     /** The member {@code expires}, when the value has an end. */
-    static void putExpires(PlainJson json, long millis) {
+    static void putExpires(FastJson json, long millis) {
         if (millis != Expiry.NEVER_MILLIS) {
             putText(json, EXPIRES, ExpiryText.moment(millis));
         }
     }
 
-    private static void putClock(PlainJson json, VectorClock clock) {
+    private static void putClock(FastJson json, VectorClock clock) {
         json.put(CLOCK);
         json.putClock(clock);
         json.put('}');
     }
 
     /** The member {@code timestamp}, behind others. */
-    static void putTimestamp(PlainJson json, HybridTimestamp timestamp) {
+    static void putTimestamp(FastJson json, HybridTimestamp timestamp) {
         json.put(TIMESTAMP);
         json.put(timestamp);
         json.put('"');
     }
 
-    private static byte[] end(PlainJson json, String contextOrNull, String etagOrNull, Shown shown) {
+    private static byte[] end(FastJson json, String contextOrNull, String etagOrNull, Shown shown) {
         if (contextOrNull != null) {
             // URL-safe base64: no letter of it needs an escape.
             json.put(CONTEXT);
@@ -328,7 +328,7 @@ public final class AnswerJson {
     }
 
     /** Closes the object, as a line of its own. */
-    static byte[] endLine(PlainJson json) {
+    static byte[] endLine(FastJson json) {
         json.put(END);
         return json.toBytes();
     }
@@ -359,7 +359,7 @@ public final class AnswerJson {
         });
     }
 
-    private static void putText(PlainJson json, byte[] before, String text) {
+    private static void putText(FastJson json, byte[] before, String text) {
         json.put(before);
         json.putText(text);
         json.put('"');

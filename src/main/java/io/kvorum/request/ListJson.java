@@ -2,7 +2,7 @@ package io.kvorum.request;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.json.JsonBytes;
-import io.kvorum.version.PlainJson;
+import io.kvorum.version.FastJson;
 import java.io.IOException;
 
 /**
@@ -31,7 +31,7 @@ public final class ListJson {
         for (ListEntry entry : page.entries()) {
             room += room(entry);
         }
-        PlainJson json = new PlainJson(room);
+        FastJson json = new FastJson(room);
         json.put('{');
         json.putName("keys");
         json.put('[');
@@ -55,7 +55,7 @@ public final class ListJson {
         return AnswerJson.endLine(json);
     }
 
-    private static void putPrefixes(PlainJson json, ListAnswer page) {
+    private static void putPrefixes(FastJson json, ListAnswer page) {
         json.putName("prefixes");
         json.put('[');
         for (ListEntry entry : page.entries()) {
@@ -79,7 +79,7 @@ public final class ListJson {
 
     /** One key as a line of its own, with the member {@code etag} unless that is null. */
     static byte[] line(ListEntry entry, String etag) {
-        PlainJson json = new PlainJson(room(entry));
+        FastJson json = new FastJson(room(entry));
         putOpen(json, entry);
         if (etag != null) {
             json.putMember("etag", etag);
@@ -107,11 +107,11 @@ public final class ListJson {
     }
 
     private static int room(ListEntry entry) {
-        return ENVELOPE + entry.key().length() + (entry.versioned() == null ? 0 : PlainJson.room(entry.valueBytes()));
+        return ENVELOPE + entry.key().length() + (entry.versioned() == null ? 0 : FastJson.room(entry.valueBytes()));
     }
 
     /** The entry's object without its last brace. */
-    private static void putOpen(PlainJson json, ListEntry entry) {
+    private static void putOpen(FastJson json, ListEntry entry) {
         AnswerJson.putKey(json, entry.key());
         if (entry.values().size() == 1) {
             ListedValue only = entry.values().get(0);
@@ -134,7 +134,7 @@ public final class ListJson {
         }
     }
 
-    private static void putSiblings(PlainJson json, ListEntry entry) {
+    private static void putSiblings(FastJson json, ListEntry entry) {
         json.putName("siblings");
         json.put('[');
         for (ListedValue shown : entry.values()) {

@@ -1,6 +1,6 @@
 package io.kvorum.request;
 
-import io.kvorum.version.PlainJson;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 
@@ -14,11 +14,11 @@ public final class ValueJson {
 
     /** Bytes that the value is likely to take; 0 for null. */
     public static int room(Value value) {
-        return value == null ? 0 : value.isJson() ? value.bytes().length : PlainJson.room(value.bytes().length);
+        return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.room(value.bytes().length);
     }
 
     /** In an answer, all that is valid UTF-8 is text. */
-    public static void putInAnswer(PlainJson json, Value value) {
+    public static void putInAnswer(FastJson json, Value value) {
         byte[] bytes = value.bytes();
         json.putComma();
         if (value.isJson()) {
@@ -36,7 +36,7 @@ public final class ValueJson {
      *
      * @param typeOfBytes sent with base64; null for none
      */
-    public static void putInRequest(PlainJson json, Value value, String typeOfBytes) {
+    public static void putInRequest(FastJson json, Value value, String typeOfBytes) {
         byte[] bytes = value.bytes();
         json.putComma();
         if (value.isJson()) {
@@ -56,7 +56,7 @@ public final class ValueJson {
     }
 
     /** Puts nothing for null. */
-    static void putType(PlainJson json, String contentType) {
+    static void putType(FastJson json, String contentType) {
         if (contentType != null) {
             json.putMember(RequestFields.CONTENT_TYPE.name(), contentType);
         }

@@ -44,7 +44,7 @@ public final class RecordCodec {
 
     /** The line, without a newline, checksum minted. */
     public static byte[] encode(String key, Versioned versioned) {
-        return PlainLineWriter.encode(key, versioned);
+        return FastLineWriter.encode(key, versioned);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class RecordCodec {
         if (!Checksum.matches(line, 0, line.length)) {
             throw MalformedRecordException.checksum("checksum mismatch in a " + line.length + "-byte record");
         }
-        Record plain = PlainLine.recordOrNull(line);
+        Record plain = FastLine.recordOrNull(line);
         if (plain != null) {
             return plain;
         }

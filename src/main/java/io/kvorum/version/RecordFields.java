@@ -19,8 +19,8 @@ import java.util.Arrays;
  * checksum
  * </pre>
  *
- * <p>{@link PlainLineWriter} and {@link PlainLineBuffer} write records by these names, and {@link PlainLine} reads them; they share the
- * pieces of a line that stand in {@link PlainLineWriter}. {@link RecordCodec} parses what that reader refuses. The packed form and the
+ * <p>{@link FastLineWriter} and {@link FastLineBuffer} write records by these names, and {@link FastLine} reads them; they share the
+ * pieces of a line that stand in {@link FastLineWriter}. {@link RecordCodec} parses what that reader refuses. The packed form and the
  * digests are in {@code storage.table.Packer}. A new thing beside a value or a key is an attribute, and needs no change in any of them.
  */
 public final class RecordFields {

@@ -96,7 +96,7 @@ public final class RandomRecords {
         return Versioned.of(VectorClock.of(context), siblings, attributes(random));
     }
 
-    /** A record with one sibling and no text that JSON must escape: one that {@link PlainLine} reads. */
+    /** A record with one sibling and no text that JSON must escape: one that {@link FastLine} reads. */
     public static Record plain(Random random, String key) {
         String actor = "node" + random.nextInt(3) + "@" + Integer.toHexString(random.nextInt(200));
         long counter = 1L + random.nextInt(1_000);

@@ -5,8 +5,8 @@ import io.kvorum.request.ValueJson;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.PlainJson;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.kvorum.version.Sibling;
@@ -125,7 +125,7 @@ public final class SetAsideItems implements Items {
     }
 
     private static String put(String key, Sibling value) {
-        PlainJson json = new PlainJson(ValueJson.room(value.value()));
+        FastJson json = new FastJson(ValueJson.room(value.value()));
         json.put('{');
         json.putMember(RequestFields.KEY.name(), key);
         ValueJson.putInRequest(json, value.value(), value.value().contentType());

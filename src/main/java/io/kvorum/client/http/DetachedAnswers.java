@@ -8,7 +8,7 @@ import io.kvorum.client.protocol.Conditions;
 import io.kvorum.client.protocol.LazyAnswer;
 import io.kvorum.request.DetachedForm;
 import io.kvorum.request.ValueJson;
-import io.kvorum.version.PlainJson;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -58,7 +58,7 @@ public final class DetachedAnswers {
 
     /** The answer as a node sends it in JSON. */
     private static JsonObject inJson(JsonObject line, Value value, String etag) {
-        PlainJson json = new PlainJson(ENVELOPE + ValueJson.room(value));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.room(value));
         json.put('{');
         json.putMember("key", line.getString("key"));
         ValueJson.putInAnswer(json, value);

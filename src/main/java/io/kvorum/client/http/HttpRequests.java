@@ -13,7 +13,7 @@ import io.kvorum.request.RequestField.Place;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.ValueJson;
 import io.kvorum.runtime.VertxNetty;
-import io.kvorum.version.PlainJson;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -100,7 +100,7 @@ public final class HttpRequests {
     }
 
     private static Buffer around(Value value, JsonObject options) {
-        PlainJson json = new PlainJson(ENVELOPE + ValueJson.room(value));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.room(value));
         json.put('{');
         ValueJson.putInRequest(json, value, Requests.contentType(value));
         for (Map.Entry<String, Object> option : options) {

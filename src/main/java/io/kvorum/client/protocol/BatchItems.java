@@ -6,7 +6,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.ValueJson;
-import io.kvorum.version.PlainJson;
+import io.kvorum.version.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class BatchItems {
      */
     public static byte[] json(KvRequest request, RequestOptions attempt, Long timeoutMs) {
         Value value = request.value();
-        PlainJson json = new PlainJson(
+        FastJson json = new FastJson(
                 ENVELOPE + request.key().length() + ValueJson.room(value) + (attempt.isEmpty() ? 0 : ATTEMPT_BYTES));
         json.put(OP);
         json.putText(request.operation().wireName());
@@ -83,7 +83,7 @@ public final class BatchItems {
     }
 
     /** Most writes have no other options, and are spared the map of {@link KvRequest#written}. */
-    private static void putAttempt(PlainJson json, RequestOptions attempt) {
+    private static void putAttempt(FastJson json, RequestOptions attempt) {
         for (RequestField<?> field : ATTEMPT_FIELDS) {
             Object said = attempt.get(field);
             if (said != null) {

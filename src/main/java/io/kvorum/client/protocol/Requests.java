@@ -4,7 +4,7 @@ import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.json.PlainDocument;
+import io.kvorum.json.FastDocument;
 import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -64,7 +64,7 @@ public final class Requests {
     /** Whether a value that claims to be a document is certain to be one, without white space around it. A string is none. */
     public static boolean isPlainDocument(Value value) {
         byte[] bytes = value.bytes();
-        return value.contentType() == null && PlainDocument.end(bytes, 0) == bytes.length && bytes[0] != '"';
+        return value.contentType() == null && FastDocument.end(bytes, 0) == bytes.length && bytes[0] != '"';
     }
 
     public static boolean fitsHeader(String text) {

@@ -5,7 +5,7 @@ import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.WatchEvent;
-import io.kvorum.client.http.PlainAnswers;
+import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.Exceptions;
@@ -22,7 +22,7 @@ public final class WatchAnswers {
     /** As {@link #event(String, JsonObject, String, Documents)}, for data that came as bytes. */
     static WatchEvent event(String name, Buffer data, String id) {
         byte[] json = data.getBytes();
-        KeyEntry plain = name.equals("put") ? PlainAnswers.entryOrNull(json) : null;
+        KeyEntry plain = name.equals("put") ? FastAnswers.entryOrNull(json) : null;
         return plain != null ? put(plain) : event(name, JsonObjects.read("The event", json), id, Documents.spelt(data));
     }
 

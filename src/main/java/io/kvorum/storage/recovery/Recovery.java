@@ -31,9 +31,9 @@ import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.SkipLog;
 import io.kvorum.storage.wal.TailRepair;
 import io.kvorum.storage.wal.WalFormat;
+import io.kvorum.version.FastLine;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.PlainLine;
 import io.kvorum.version.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -297,7 +297,7 @@ public final class Recovery {
     }
 
     private void replay(RecordLine line) {
-        PlainLine plain = line.plainOrNull();
+        FastLine plain = line.plainOrNull();
         if (plain == null || !(store() instanceof MemoryStore memory && memory.putIfAbsent(plain))) {
             replay(line.record());
             return;

@@ -6,7 +6,7 @@ import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Packed;
 import io.kvorum.storage.table.Store;
-import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.version.FastLineBuffer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
@@ -15,7 +15,7 @@ import java.util.List;
 /** What a snapshot holds of a store: all records of one in memory, and none of one on disk. Used by one thread at a time. */
 public final class SnapshotContent {
     private final Store store;
-    private final PlainLineBuffer lines = new PlainLineBuffer();
+    private final FastLineBuffer lines = new FastLineBuffer();
     /** Null before the first slice. */
     private Iterator<Packed> packed;
 

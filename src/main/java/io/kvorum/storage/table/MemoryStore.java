@@ -3,9 +3,9 @@ package io.kvorum.storage.table;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
+import io.kvorum.version.FastLine;
+import io.kvorum.version.FastLineBuffer;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.PlainLine;
-import io.kvorum.version.PlainLineBuffer;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +130,7 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     /** Puts a record that was read back, unless the key has one already; says whether it did. */
-    public boolean putIfAbsent(PlainLine line) {
+    public boolean putIfAbsent(FastLine line) {
         mayHoldReserved |= line.keyAttributesFrom() < line.keyAttributesTo();
         boolean isNew = table.putIfAbsent(packer.pack(line));
         changed();
@@ -320,7 +320,7 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     /** Puts the lines of packed records in place of other lines; on any thread that they were handed to. */
-    public void lines(List<Packed> packed, PlainLineBuffer lines) {
+    public void lines(List<Packed> packed, FastLineBuffer lines) {
         lines.clear();
         for (Packed one : packed) {
             packer.addLine(one, lines);

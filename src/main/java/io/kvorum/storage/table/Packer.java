@@ -8,9 +8,9 @@ import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.FastLine;
+import io.kvorum.version.FastLineBuffer;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.PlainLine;
-import io.kvorum.version.PlainLineBuffer;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Sibling;
@@ -70,7 +70,7 @@ public final class Packer {
     }
 
     /** The same from a line that says it. */
-    public Packed pack(PlainLine line) {
+    public Packed pack(FastLine line) {
         byte[] bytes = line.bytes();
         // What a line says in digits and names takes less room here.
         Writer out = writer(line.length());
@@ -305,7 +305,7 @@ public final class Packer {
     }
 
     /** Adds a packed record's line to others. On any thread that the record was handed to. */
-    void addLine(Packed packed, PlainLineBuffer lines) {
+    void addLine(Packed packed, FastLineBuffer lines) {
         byte[] bytes = packed.bytes();
         PackedReader in = packed.content();
         int keyLength = in.skip();
@@ -328,7 +328,7 @@ public final class Packer {
         lines.end(bytes, in.at() - attributes, in.at());
     }
 
-    private static void addValue(PackedReader in, byte[] bytes, PlainLineBuffer lines) {
+    private static void addValue(PackedReader in, byte[] bytes, FastLineBuffer lines) {
         int kind = (int) in.number();
         int value = kind & ~Packed.ATTRIBUTED;
         if (value == Packed.TOMBSTONE) {
@@ -400,7 +400,7 @@ public final class Packer {
             bytes(piece, 0, piece.length);
         }
 
-        void bytes(PlainLine.Span span) {
+        void bytes(FastLine.Span span) {
             bytes(span.bytes(), span.from(), span.to());
         }
 

@@ -1,7 +1,7 @@
 package io.kvorum.storage.wal;
 
+import io.kvorum.version.FastLine;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.PlainLine;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 
@@ -11,7 +11,7 @@ import io.kvorum.version.RecordCodec;
  * one thread.
  */
 public final class RecordLine {
-    private final PlainLine plain = new PlainLine();
+    private final FastLine plain = new FastLine();
     private Record record;
 
     /** A record that is an object already. */
@@ -31,7 +31,7 @@ public final class RecordLine {
     }
 
     /**
-     * Only checks the line that the reader is at, which this node has just written; see {@link PlainLine#skim}.
+     * Only checks the line that the reader is at, which this node has just written; see {@link FastLine#skim}.
      *
      * @throws MalformedRecordException see {@link RecordCodec#decode}
      */
@@ -42,7 +42,7 @@ public final class RecordLine {
     }
 
     /** The parts of the line, null when only {@link #record} can tell. */
-    public PlainLine plainOrNull() {
+    public FastLine plainOrNull() {
         return record == null ? plain : null;
     }
 

@@ -8,7 +8,7 @@ import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
-import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.version.FastLineBuffer;
 import io.kvorum.version.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -216,7 +216,7 @@ class StoreMemoryTest {
         String before = new String(put("k", NOW, "v".repeat(100_000)).line(), UTF_8);
         List<Packed> shown = SnapshotWriter.slice(store.packed());
         put("k", NOW + 1, "w".repeat(100_000));
-        PlainLineBuffer lines = new PlainLineBuffer();
+        FastLineBuffer lines = new FastLineBuffer();
         store.lines(shown, lines);
         assertThat(UTF_8.decode(lines.lines()).toString().strip()).isEqualTo(before);
     }

@@ -11,9 +11,9 @@ import io.kvorum.testing.Versions;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
+import io.kvorum.version.FastLine;
+import io.kvorum.version.FastLineBuffer;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.PlainLine;
-import io.kvorum.version.PlainLineBuffer;
 import io.kvorum.version.RandomRecords;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
@@ -183,7 +183,7 @@ class StoreTest {
                     new MemoryStore(random.nextLong(), StorageRig.settings().memory());
             MemoryStore model =
                     new MemoryStore(random.nextLong(), StorageRig.settings().memory());
-            PlainLine line = new PlainLine();
+            FastLine line = new FastLine();
             for (int n = 0; n < 100; n++) {
                 Record record = RandomRecords.plain(random, "k" + random.nextInt(60));
                 assertThat(line.read(record.line(), 0, record.line().length)).isTrue();
@@ -204,7 +204,7 @@ class StoreTest {
 
     @Test
     void a_value_of_any_kind_is_packed_from_its_line() {
-        PlainLine line = new PlainLine();
+        FastLine line = new FastLine();
         Coverage kinds = new Coverage();
         Seeds.forEach(500, (random, i) -> {
             Record record = Record.of(i + RandomRecords.key(random), RandomRecords.versioned(random));
@@ -230,7 +230,7 @@ class StoreTest {
         assertThat(ofSecond).isNotEqualTo(ofFirst);
 
         assertThat(store.remove("k", ofSecond)).isTrue();
-        PlainLine line = new PlainLine();
+        FastLine line = new FastLine();
         assertThat(line.read(first.line(), 0, first.line().length) && store.putIfAbsent(line))
                 .isTrue();
         assertThat(store.find("k").digest()).isEqualTo(ofFirst);
@@ -275,7 +275,7 @@ class StoreTest {
 
     @Test
     void the_lines_of_packed_records_are_those_that_were_put_whatever_is_in_them() {
-        PlainLineBuffer lines = new PlainLineBuffer();
+        FastLineBuffer lines = new FastLineBuffer();
         Coverage kinds = new Coverage();
         Seeds.forEach(200, (random, round) -> {
             MemoryStore some = new MemoryStore(round, StorageRig.settings().memory());

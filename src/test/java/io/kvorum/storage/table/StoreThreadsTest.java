@@ -7,7 +7,7 @@ import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.Threads;
 import io.kvorum.testing.Versions;
-import io.kvorum.version.PlainLineBuffer;
+import io.kvorum.version.FastLineBuffer;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import java.util.List;
@@ -61,7 +61,7 @@ class StoreThreadsTest {
         int rounds = 60;
         int puts = 500;
         BlockingQueue<List<Packed>> handed = new LinkedBlockingQueue<>();
-        PlainLineBuffer lines = new PlainLineBuffer();
+        FastLineBuffer lines = new FastLineBuffer();
         Threads.together(2, number -> {
             for (int round = 0; round < rounds; round++) {
                 if (number == 0) {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class PlainJsonTest {
+class FastJsonTest {
     @Test
     void every_character_of_a_string_is_spelt_as_by_the_generator_even_if_its_low_byte_is_plain() {
         assertThat(IntStream.rangeClosed(0, Character.MAX_VALUE)
@@ -16,7 +16,7 @@ class PlainJsonTest {
     }
 
     private static boolean isAsGenerated(String text) {
-        PlainJson json = new PlainJson(1);
+        FastJson json = new FastJson(1);
         json.put('{');
         json.putMember(text, text);
         json.put('}');

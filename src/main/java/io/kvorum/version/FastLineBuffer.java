@@ -9,18 +9,18 @@ import java.nio.ByteBuffer;
  *
  * <p>Used by one thread at a time.
  */
-public final class PlainLineBuffer {
+public final class FastLineBuffer {
     private static final int EXPECTED = 64 * 1024;
     /** Room that is kept for other lines; large ones are seldom. */
     private static final int KEPT = 4 << 20;
 
-    private PlainJson json = new PlainJson(EXPECTED);
+    private FastJson json = new FastJson(EXPECTED);
     private int lineFrom;
 
     /** Forgets all lines. */
     public void clear() {
         if (json.length() > KEPT) {
-            json = new PlainJson(EXPECTED);
+            json = new FastJson(EXPECTED);
         }
         json.clear();
     }
@@ -28,37 +28,37 @@ public final class PlainLineBuffer {
     /** Begins a line; {@code bytes} holds the key from one place to another. */
     public void begin(byte[] bytes, int from, int to) {
         lineFrom = json.length();
-        json.put(PlainLineWriter.KEY);
+        json.put(FastLineWriter.KEY);
         json.putAsString(bytes, from, to);
-        json.put(PlainLineWriter.SIBLINGS);
+        json.put(FastLineWriter.SIBLINGS);
     }
 
     /** Begins a sibling; its tombstone or its value follows, and its end. */
     public void sibling(byte[] actor, long counter, HybridTimestamp timestamp) {
         json.putComma();
-        json.put(PlainLineWriter.DOT);
+        json.put(FastLineWriter.DOT);
         json.putAsString(actor, 0, actor.length);
-        json.put(PlainLineWriter.COUNTER);
+        json.put(FastLineWriter.COUNTER);
         json.put(counter);
-        json.put(PlainLineWriter.TIMESTAMP);
+        json.put(FastLineWriter.TIMESTAMP);
         json.put(timestamp);
     }
 
     /** The sibling is a tombstone. */
     public void tombstone() {
-        json.put(PlainLineWriter.TOMBSTONE);
+        json.put(FastLineWriter.TOMBSTONE);
     }
 
     /** The sibling is a value without a type. */
     public void value(byte[] bytes, int from, int to) {
-        json.putTextOrBase64(bytes, from, to, PlainLineWriter.VALUE, PlainLineWriter.BASE64);
+        json.putTextOrBase64(bytes, from, to, FastLineWriter.VALUE, FastLineWriter.BASE64);
         json.put('"');
     }
 
     /** The sibling is a value with a type. */
     public void value(byte[] bytes, int from, int to, int typeFrom, int typeTo) {
-        json.putTextOrBase64(bytes, from, to, PlainLineWriter.VALUE, PlainLineWriter.BASE64);
-        json.put(PlainLineWriter.TYPE);
+        json.putTextOrBase64(bytes, from, to, FastLineWriter.VALUE, FastLineWriter.BASE64);
+        json.put(FastLineWriter.TYPE);
         json.putAsString(bytes, typeFrom, typeTo);
         json.put('"');
     }
@@ -71,7 +71,7 @@ public final class PlainLineBuffer {
 
     /** Begins the context, after the last sibling. */
     public void context() {
-        json.put(PlainLineWriter.CONTEXT);
+        json.put(FastLineWriter.CONTEXT);
     }
 
     /** An entry of the context. */
@@ -79,7 +79,7 @@ public final class PlainLineBuffer {
         json.putComma();
         json.put('"');
         json.putAsString(actor, 0, actor.length);
-        json.put(PlainJson.ENTRY);
+        json.put(FastJson.ENTRY);
         json.put(counter);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The short way to write and read a record, against Jackson. */
-class PlainLineTest {
+class FastLineTest {
     private static final String PLAIN = " !#09AZaz~/.:;<>[]{},@_|";
     private static final int CASES = 5_000;
 
@@ -65,7 +65,7 @@ class PlainLineTest {
         Seeds.forEach(CASES, (random, i) -> {
             String key = "k" + plainText(random, random.nextInt(20));
             Versioned versioned = plainVersioned(random);
-            assertThat(PlainLineWriter.encode(key, versioned)).isEqualTo(generated(key, versioned));
+            assertThat(FastLineWriter.encode(key, versioned)).isEqualTo(generated(key, versioned));
         });
     }
 
@@ -77,8 +77,8 @@ class PlainLineTest {
 
     private static void assertAsByJackson(String key, Versioned versioned) {
         byte[] line = generated(key, versioned);
-        assertThat(PlainLineWriter.encode(key, versioned)).isEqualTo(line);
-        assertThat(PlainLine.recordOrNull(line)).isEqualTo(hasLongNumber(versioned) ? null : Record.of(key, versioned));
+        assertThat(FastLineWriter.encode(key, versioned)).isEqualTo(line);
+        assertThat(FastLine.recordOrNull(line)).isEqualTo(hasLongNumber(versioned) ? null : Record.of(key, versioned));
     }
 
     private static boolean hasLongNumber(Versioned versioned) {
@@ -115,7 +115,7 @@ class PlainLineTest {
     void an_actor_that_is_not_plain_is_written_as_the_generator_writes_it_and_read_by_the_parser()
             throws MalformedRecordException {
         Versioned versioned = holding("\"é😀@1", Value.text("v"));
-        assertThat(PlainLineWriter.encode("k", versioned)).isEqualTo(generated("k", versioned));
+        assertThat(FastLineWriter.encode("k", versioned)).isEqualTo(generated("k", versioned));
         assertThat(RecordCodec.decode(generated("k", versioned))).isEqualTo(Record.of("k", versioned));
     }
 
@@ -147,7 +147,7 @@ class PlainLineTest {
         byte[] sealed = Checksum.seal(changed, changed.length - Checksum.SUFFIX_LENGTH);
 
         assertThat(JacksonLines.readOrNull(sealed)).isNull();
-        assertThat(new PlainLine().read(sealed, 0, sealed.length)).isFalse();
+        assertThat(new FastLine().read(sealed, 0, sealed.length)).isFalse();
         assertThatExceptionOfType(MalformedRecordException.class).isThrownBy(() -> RecordCodec.decode(sealed));
     }
 
@@ -156,7 +156,7 @@ class PlainLineTest {
         Seeds.forEach(CASES, (random, i) -> {
             String key = "k" + plainText(random, random.nextInt(20));
             Versioned versioned = plainVersioned(random);
-            Record read = PlainLine.recordOrNull(generated(key, versioned));
+            Record read = FastLine.recordOrNull(generated(key, versioned));
             if (hasLongNumber(versioned)) {
                 assertThat(read).isNull();
             } else {
@@ -176,19 +176,19 @@ class PlainLineTest {
             }
             byte[] cut = random.nextBoolean() ? open : Arrays.copyOf(open, 1 + random.nextInt(open.length));
             byte[] sealed = Checksum.seal(cut, cut.length);
-            Record read = PlainLine.recordOrNull(sealed);
+            Record read = FastLine.recordOrNull(sealed);
             if (read != null) {
                 assertThat(generated(read.key(), read.versioned())).isEqualTo(sealed);
                 assertThat(read).isEqualTo(parsed(sealed));
             }
             boolean single = read != null && read.versioned().siblings().size() == 1;
-            assertThat(new PlainLine().read(sealed, 0, sealed.length)).isEqualTo(single);
+            assertThat(new FastLine().read(sealed, 0, sealed.length)).isEqualTo(single);
         });
     }
 
     @Test
     void a_line_is_looked_at_where_it_lies_whatever_was_read_before_and_stands_around_it() {
-        PlainLine line = new PlainLine();
+        FastLine line = new FastLine();
         Coverage singles = new Coverage();
         Seeds.forEach(CASES, (random, i) -> {
             Record record = i % 2 == 0
@@ -202,7 +202,7 @@ class PlainLineTest {
             boolean read = line.read(around, offset, offset + bytes.length);
             assertThat(skimmed).isEqualTo(read);
             List<Sibling> siblings = record.versioned().siblings();
-            if (PlainLine.recordOrNull(bytes) == null || siblings.size() != 1) {
+            if (FastLine.recordOrNull(bytes) == null || siblings.size() != 1) {
                 assertThat(read).isFalse();
                 return;
             }
@@ -239,34 +239,34 @@ class PlainLineTest {
         singles.requireAll("single");
     }
 
-    private static Attributes attributes(PlainLine line, int from, int to) {
+    private static Attributes attributes(FastLine line, int from, int to) {
         return Attributes.ofFields(line.bytes(), from, to);
     }
 
-    private static byte[] bytes(PlainLine.Span span) {
+    private static byte[] bytes(FastLine.Span span) {
         return Arrays.copyOfRange(span.bytes(), span.from(), span.to());
     }
 
-    private static String text(PlainLine.Span span) {
+    private static String text(FastLine.Span span) {
         return new String(bytes(span), StandardCharsets.UTF_8);
     }
 
-    private static String text(PlainLine line, int from, int to) {
+    private static String text(FastLine line, int from, int to) {
         return new String(line.bytes(), from, to - from, StandardCharsets.US_ASCII);
     }
 
     @Test
     void a_line_with_a_wrong_checksum_is_not_read() {
         byte[] line = generated("k", Versions.first("k", "node1@a", 7, "v").versioned());
-        assertThat(new PlainLine().read(line, 0, line.length)).isTrue();
+        assertThat(new FastLine().read(line, 0, line.length)).isTrue();
         for (int i = 0; i < line.length; i++) {
             byte[] changed = line.clone();
             changed[i] ^= 1;
-            assertThat(new PlainLine().read(changed, 0, line.length))
+            assertThat(new FastLine().read(changed, 0, line.length))
                     .as("byte %s", i)
                     .isFalse();
-            assertThat(new PlainLine().read(line, 0, i)).as("cut at %s", i).isFalse();
-            assertThat(new PlainLine().read(Arrays.copyOf(line, i), 0, i))
+            assertThat(new FastLine().read(line, 0, i)).as("cut at %s", i).isFalse();
+            assertThat(new FastLine().read(Arrays.copyOf(line, i), 0, i))
                     .as("nothing after %s", i)
                     .isFalse();
         }
@@ -275,19 +275,19 @@ class PlainLineTest {
     @Test
     void skimming_finds_a_damaged_byte_anywhere_and_a_broken_record_around_the_value() {
         byte[] line = generated("k", holding("a@1", Value.text("\"é\" and \\")));
-        assertThat(new PlainLine().skim(line, 0, line.length)).isTrue();
+        assertThat(new FastLine().skim(line, 0, line.length)).isTrue();
         String text = new String(line, StandardCharsets.ISO_8859_1);
         int valueFrom = text.indexOf("\\\"");
         int valueTo = text.indexOf("\"}]");
         for (int i = 0; i < line.length; i++) {
             byte[] changed = line.clone();
             changed[i] ^= 1;
-            assertThat(new PlainLine().skim(changed, 0, line.length))
+            assertThat(new FastLine().skim(changed, 0, line.length))
                     .as("byte %s", i)
                     .isFalse();
             byte[] sealed = Checksum.seal(changed, line.length - Checksum.SUFFIX_LENGTH);
             if (i < valueFrom || i >= valueTo) {
-                assertThat(new PlainLine().skim(sealed, 0, line.length))
+                assertThat(new FastLine().skim(sealed, 0, line.length))
                         .as("byte %s, sealed again", i)
                         .isEqualTo(JacksonLines.readOrNull(sealed) != null);
             }

@@ -3,7 +3,7 @@ package io.kvorum.version;
 import java.nio.charset.StandardCharsets;
 
 /** Writes the line of a record, see {@link RecordCodec}, in a fraction of the time that a JSON generator takes. */
-final class PlainLineWriter {
+final class FastLineWriter {
     static final byte[] KEY = ascii(RecordFields.BEGINNING + '"');
     static final byte[] SIBLINGS = ascii("\"," + field(RecordFields.SIBLINGS) + '[');
     static final byte[] DOT = ascii('{' + field(RecordFields.DOT) + "[\"");
@@ -17,10 +17,10 @@ final class PlainLineWriter {
 
     private static final int FIXED = 128;
 
-    private final PlainJson json;
+    private final FastJson json;
 
-    private PlainLineWriter(int expectedLength) {
-        json = new PlainJson(expectedLength);
+    private FastLineWriter(int expectedLength) {
+        json = new FastJson(expectedLength);
     }
 
     private static String field(String name) {
@@ -36,11 +36,9 @@ final class PlainLineWriter {
         long expected = FIXED + (long) key.length();
         for (Sibling sibling : versioned.siblings()) {
             expected += FIXED
-                    + (sibling.isTombstone()
-                            ? 0
-                            : PlainJson.room(sibling.value().bytes().length));
+                    + (sibling.isTombstone() ? 0 : FastJson.room(sibling.value().bytes().length));
         }
-        PlainLineWriter writer = new PlainLineWriter((int) Math.min(expected, Integer.MAX_VALUE / 2));
+        FastLineWriter writer = new FastLineWriter((int) Math.min(expected, Integer.MAX_VALUE / 2));
         writer.write(key, versioned);
         return writer.json.sealed();
     }

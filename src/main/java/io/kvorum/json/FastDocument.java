@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
  * Checks a JSON document (RFC 8259) where it lies, without a parser. It accepts only what {@link JsonSource} accepts too. Whatever
  * comes near one of the parser's limits, good or bad, is left to the parser, which also says what is wrong. Thread-safe.
  */
-public final class PlainDocument {
+public final class FastDocument {
     /** The result of {@link #end} for what is left to the parser. It lies beyond all bytes, so each later step fails too. */
-    public static final int NOT_PLAIN = Integer.MAX_VALUE;
+    public static final int NOT_FAST = Integer.MAX_VALUE;
 
     private static final int DEEPEST = Long.SIZE;
     private static final int LONGEST_NUMBER = 100;
@@ -18,9 +18,9 @@ public final class PlainDocument {
     private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
 
-    private PlainDocument() {}
+    private FastDocument() {}
 
-    /** Where the value ends that begins at this place, or {@link #NOT_PLAIN}. The caller checks what follows it. */
+    /** Where the value ends that begins at this place, or {@link #NOT_FAST}. The caller checks what follows it. */
     public static int end(byte[] json, int from) {
         // One bit for each open object or array, the innermost lowest; set for an object.
         long objects = 0;
@@ -32,7 +32,7 @@ public final class PlainDocument {
                 boolean isObject = first == '{';
                 at = spaceEnd(json, at + 1);
                 if (depth++ == DEEPEST) {
-                    return NOT_PLAIN;
+                    return NOT_FAST;
                 }
                 objects = objects << 1 | (isObject ? 1 : 0);
                 if (!has(json, at, closer(objects))) {
@@ -49,12 +49,12 @@ public final class PlainDocument {
                 }
             }
             if (depth == 0) {
-                return at != NOT_PLAIN && Utf8.isValid(json, from, at) ? at : NOT_PLAIN;
+                return at != NOT_FAST && Utf8.isValid(json, from, at) ? at : NOT_FAST;
             }
             at = spaceEnd(json, behind(json, at, ','));
             at = (objects & 1) != 0 ? nameEnd(json, at) : at;
         }
-        return NOT_PLAIN;
+        return NOT_FAST;
     }
 
     private static char closer(long objects) {
@@ -77,7 +77,7 @@ public final class PlainDocument {
     /** Passes a member's name and colon. */
     private static int nameEnd(byte[] json, int from) {
         int end = textEnd(json, behind(json, from, '"'));
-        return end - from > LONGEST_NAME ? NOT_PLAIN : spaceEnd(json, behind(json, spaceEnd(json, end), ':'));
+        return end - from > LONGEST_NAME ? NOT_FAST : spaceEnd(json, behind(json, spaceEnd(json, end), ':'));
     }
 
     private static int scalarEnd(byte[] json, int at) {
@@ -96,7 +96,7 @@ public final class PlainDocument {
         while (!has(json, at, '"')) {
             int meant = Escapes.codePointAt(json, at, json.length);
             if (meant < 0) {
-                return NOT_PLAIN;
+                return NOT_FAST;
             }
             at = ByteScan.verbatimEnd(json, at + Escapes.length(json, at, meant), json.length);
         }
@@ -112,7 +112,7 @@ public final class PlainDocument {
         if (has(json, at, 'e') || has(json, at, 'E')) {
             at = digitsEnd(json, has(json, at + 1, '+') || has(json, at + 1, '-') ? at + 2 : at + 1);
         }
-        return at - from > LONGEST_NUMBER ? NOT_PLAIN : at;
+        return at - from > LONGEST_NUMBER ? NOT_FAST : at;
     }
 
     /** Passes one digit or more. */
@@ -121,7 +121,7 @@ public final class PlainDocument {
         while (at < json.length && json[at] >= '0' && json[at] <= '9') {
             at++;
         }
-        return at > from ? at : NOT_PLAIN;
+        return at > from ? at : NOT_FAST;
     }
 
     private static boolean has(byte[] json, int at, char expected) {
@@ -129,10 +129,10 @@ public final class PlainDocument {
     }
 
     private static int behind(byte[] json, int at, char expected) {
-        return has(json, at, expected) ? at + 1 : NOT_PLAIN;
+        return has(json, at, expected) ? at + 1 : NOT_FAST;
     }
 
     private static int behind(byte[] json, int at, byte[] expected) {
-        return ByteScan.hasAt(json, at, expected) ? at + expected.length : NOT_PLAIN;
+        return ByteScan.hasAt(json, at, expected) ? at + expected.length : NOT_FAST;
     }
 }

@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
 /** Bodies and documents that are read without a parser, against the parser. */
-class PlainObjectTest {
+class FastObjectTest {
     private static final int CASES = 10_000;
     private static final JsonShape SHAPE = new JsonShape(
             "The body", "{}", Map.of("value", Kind.ANY, "text", Kind.TEXT, "flag", Kind.FLAG, "count", Kind.NUMBER));
@@ -93,7 +93,7 @@ class PlainObjectTest {
 
     /** Yields whether it was plain. */
     private static boolean assertAnyAsParsed(byte[] json) {
-        Object plain = PlainObject.readAnyOrNull(json);
+        Object plain = FastObject.readAnyOrNull(json);
         if (plain != null) {
             assertSameValue(new JsonFields(Map.of("value", plain)), JsonShape.parseAny("It", "value", json));
         }
@@ -101,7 +101,7 @@ class PlainObjectTest {
     }
 
     private static boolean assertBodyAsParsed(byte[] body) {
-        Map<String, Object> plain = PlainObject.readOrNull(body, SHAPE.members());
+        Map<String, Object> plain = FastObject.readOrNull(body, SHAPE.members());
         if (plain != null) {
             assertSameValue(new JsonFields(plain), SHAPE.parse(body));
         }

@@ -10,10 +10,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Lines put together from parts, against the lines that records have. */
-class PlainLineBufferTest {
+class FastLineBufferTest {
     private static final int ROUNDS = 2_000;
 
-    private final PlainLineBuffer lines = new PlainLineBuffer();
+    private final FastLineBuffer lines = new FastLineBuffer();
 
     /** Puts a text among others, so that its place counts; returns all of them. */
     private static byte[] among(Random random, byte[] text, int before) {

@@ -11,7 +11,7 @@ import java.util.Map;
  * Reads an object of texts, documents, flags and counts, as nearly all bodies are, in a fraction of the time that a JSON parser takes,
  * and nothing else: whatever looks different, good or bad, is left to {@link JsonShape}'s parser, which says what is wrong.
  */
-final class PlainObject {
+final class FastObject {
     private static final int END = -1;
 
     /** Any number of so many digits fits into a {@code long}. */
@@ -24,7 +24,7 @@ final class PlainObject {
     private final byte[] json;
     private int at;
 
-    private PlainObject(byte[] json) {
+    private FastObject(byte[] json) {
         this.json = json;
     }
 
@@ -35,12 +35,12 @@ final class PlainObject {
      * @return null when the bytes are anything else, an empty object included
      */
     static Map<String, Object> readOrNull(byte[] json, Map<String, Kind> members) {
-        return new PlainObject(json).read(members);
+        return new FastObject(json).read(members);
     }
 
     /** One value as {@link JsonFields} holds a member of kind {@code ANY}; null when the bytes are anything else. */
     static Object readAnyOrNull(byte[] json) {
-        PlainObject plain = new PlainObject(json);
+        FastObject plain = new FastObject(json);
         Object value = plain.value(Kind.ANY);
         return plain.next() == END ? value : null;
     }
@@ -76,7 +76,7 @@ final class PlainObject {
 
     /** The byte after white space. */
     private int next() {
-        at = PlainDocument.spaceEnd(json, at);
+        at = FastDocument.spaceEnd(json, at);
         return at < json.length ? json[at] & 0xff : END;
     }
 
@@ -98,8 +98,8 @@ final class PlainObject {
 
     private JsonFields.Document document() {
         int from = at;
-        at = PlainDocument.end(json, from);
-        return at == PlainDocument.NOT_PLAIN
+        at = FastDocument.end(json, from);
+        return at == FastDocument.NOT_FAST
                 ? null
                 : new JsonFields.Document(ByteBuffer.wrap(Arrays.copyOfRange(json, from, at)));
     }

@@ -11,7 +11,7 @@ import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Conditions;
 import io.kvorum.client.protocol.LazyAnswer;
 import io.kvorum.json.ByteScan;
-import io.kvorum.json.PlainDocument;
+import io.kvorum.json.FastDocument;
 import io.kvorum.json.TextReader;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * Reads the usual answer to a get, a put or a list, and the usual event, without a JSON parser: one value for a key, and the members in a node's order. A
  * parser with its maps took a quarter of a batching client's time. Anything else, good or bad, is left to {@link Answers}.
  */
-public final class PlainAnswers {
+public final class FastAnswers {
     private static final byte[] KEY = ascii("{\"key\":");
     private static final byte[] VALUE = ascii(",\"value\":");
     private static final byte[] BASE64 = ascii(",\"valueBase64\":");
@@ -69,13 +69,13 @@ public final class PlainAnswers {
     private String etag;
     private Replicas replicas;
 
-    private PlainAnswers(byte[] json) {
+    private FastAnswers(byte[] json) {
         this.json = json;
     }
 
     /** Null unless it is a plain answer about this key. */
     public static GetResult getOrNull(String key, HttpCall.Answer answer) {
-        PlainAnswers plain = new PlainAnswers(answer.body().getBytes());
+        FastAnswers plain = new FastAnswers(answer.body().getBytes());
         return plain.read(key) && plain.value != null
                 ? new GetResult(
                         key,
@@ -90,7 +90,7 @@ public final class PlainAnswers {
 
     /** Null unless it is a plain answer about this key. */
     public static PutResult putOrNull(String key, HttpCall.Answer answer) {
-        PlainAnswers plain = new PlainAnswers(answer.body().getBytes());
+        FastAnswers plain = new FastAnswers(answer.body().getBytes());
         return plain.read(key)
                 ? new PutResult(
                         key,
@@ -106,7 +106,7 @@ public final class PlainAnswers {
     /** Null unless it is a plain page. */
     public static KeyPage pageOrNull(HttpCall.Answer answer) {
         try {
-            return new PlainAnswers(answer.body().getBytes()).page(answer.partial());
+            return new FastAnswers(answer.body().getBytes()).page(answer.partial());
         } catch (RuntimeException notPlain) {
             return null;
         }
@@ -114,7 +114,7 @@ public final class PlainAnswers {
 
     /** Null unless it is the plain data of an event {@code put}. */
     public static KeyEntry entryOrNull(byte[] json) {
-        PlainAnswers plain = new PlainAnswers(json);
+        FastAnswers plain = new FastAnswers(json);
         try {
             KeyEntry entry = plain.entry();
             return plain.at == json.length ? entry : null;
@@ -204,8 +204,8 @@ public final class PlainAnswers {
 
     private byte[] document() {
         int from = at;
-        at = PlainDocument.end(json, from);
-        require(at != PlainDocument.NOT_PLAIN);
+        at = FastDocument.end(json, from);
+        require(at != FastDocument.NOT_FAST);
         return Arrays.copyOfRange(json, from, at);
     }
 
@@ -309,7 +309,7 @@ public final class PlainAnswers {
 
     private static void require(boolean isPlain) {
         if (!isPlain) {
-            throw new NotPlain();
+            throw new NotFast();
         }
     }
 
@@ -318,8 +318,8 @@ public final class PlainAnswers {
     }
 
     /** Without a stack trace, which would cost more than the parser that takes over. */
-    private static final class NotPlain extends RuntimeException {
-        NotPlain() {
+    private static final class NotFast extends RuntimeException {
+        NotFast() {
             super(null, null, false, false);
         }
     }

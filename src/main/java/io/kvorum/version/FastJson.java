@@ -12,7 +12,7 @@ import java.util.Arrays;
  * Bytes of JSON in the making, without a generator: values go from bytes to bytes. All is spelt as Jackson's generator spells it, because
  * the lines of released builds were written by that. Used by one thread.
  */
-public final class PlainJson {
+public final class FastJson {
     static final byte[] ENTRY = {'"', ':'};
 
     private static final int LONGEST_NUMBER = 19;
@@ -22,7 +22,7 @@ public final class PlainJson {
     private byte[] bytes;
     private int at;
 
-    public PlainJson(int expectedLength) {
+    public FastJson(int expectedLength) {
         bytes = new byte[expectedLength];
     }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PlainAnswersTest {
+class FastAnswersTest {
     private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 3, List.of("node1", "node2"), true);
     private static final byte[] DAMAGE = "\"\\{}[],:0-9.e x\n\u00e9".getBytes(UTF_8);
 
@@ -63,14 +63,14 @@ class PlainAnswersTest {
 
     /** Yields whether the answer was plain. */
     private static boolean assertAsByTheParser(HttpCall.Answer answer) {
-        GetResult read = PlainAnswers.getOrNull("k", answer);
+        GetResult read = FastAnswers.getOrNull("k", answer);
         if (read != null) {
             GetResult parsed = Answers.get(answer.tagged(), Documents.spelt(answer.body()));
             assertThat(read.etag()).isEqualTo(parsed.etag());
             assertThat(read.answer().encode()).isEqualTo(parsed.answer().encode());
             assertThat(read).isEqualTo(parsed).hasSameHashCodeAs(parsed);
         }
-        PutResult put = PlainAnswers.putOrNull("k", answer);
+        PutResult put = FastAnswers.putOrNull("k", answer);
         if (put != null) {
             PutResult parsed = Answers.put(answer.tagged(), Documents.spelt(answer.body()));
             assertThat(put.answer().encode()).isEqualTo(parsed.answer().encode());
@@ -87,7 +87,7 @@ class PlainAnswersTest {
 
         assertThat(List.of(found(lasting), found(ending), written(lasting, false), written(ending, true)))
                 .allMatch(body -> assertAsByTheParser(answer(body, null)));
-        assertThat(PlainAnswers.getOrNull("k", answer(found(ending), null)).expires())
+        assertThat(FastAnswers.getOrNull("k", answer(found(ending), null)).expires())
                 .isNotNull();
     }
 
@@ -108,7 +108,7 @@ class PlainAnswersTest {
             HttpCall.Answer answer = answer(found(holding(value)), null);
 
             assertThat(assertAsByTheParser(answer)).isTrue();
-            assertThat(PlainAnswers.getOrNull("k", answer).value()).isEqualTo(value);
+            assertThat(FastAnswers.getOrNull("k", answer).value()).isEqualTo(value);
         });
     }
 
@@ -131,12 +131,12 @@ class PlainAnswersTest {
     void a_page_of_single_values_is_plain_and_a_damaged_one_means_the_same_to_the_parser_or_is_left_to_it() {
         Seeds.forEach(3_000, (random, number) -> {
             byte[] body = randomPage(random);
-            assertThat(PlainAnswers.pageOrNull(answer(body, null))).isNotNull();
+            assertThat(FastAnswers.pageOrNull(answer(body, null))).isNotNull();
             for (int i = random.nextInt(3); i > 0; i--) {
                 body[random.nextInt(body.length)] = DAMAGE[random.nextInt(DAMAGE.length)];
             }
             HttpCall.Answer answer = answer(body, null);
-            KeyPage page = PlainAnswers.pageOrNull(answer);
+            KeyPage page = FastAnswers.pageOrNull(answer);
             if (page != null) {
                 KeyPage parsed = Answers.page(answer.json(), Documents.spelt(answer.body()));
                 assertThat(page.entries()).noneMatch(KeyEntry::isPrefix);
@@ -153,11 +153,11 @@ class PlainAnswersTest {
             byte[] line = WatchJson.of(new io.kvorum.request.WatchEvent.Put(put, "node1@1:1"))
                     .data();
             byte[] data = Arrays.copyOf(line, line.length - 1);
-            assertThat(PlainAnswers.entryOrNull(data).etag()).isEqualTo("node1@1:1");
+            assertThat(FastAnswers.entryOrNull(data).etag()).isEqualTo("node1@1:1");
             for (int i = random.nextInt(3); i > 0; i--) {
                 data[random.nextInt(data.length)] = DAMAGE[random.nextInt(DAMAGE.length)];
             }
-            KeyEntry entry = PlainAnswers.entryOrNull(data);
+            KeyEntry entry = FastAnswers.entryOrNull(data);
             if (entry != null) {
                 HttpCall.Answer answer = answer(data, null);
                 KeyEntry parsed = Answers.entry(answer.json(), Documents.spelt(answer.body()));
@@ -176,7 +176,7 @@ class PlainAnswersTest {
         HttpCall.Answer answer = answer(foundDocument("1"), "W/\"node1@1:7\"");
 
         assertThat(assertAsByTheParser(answer)).isTrue();
-        assertThat(PlainAnswers.getOrNull("k", answer).etag()).isEqualTo("node1@1:7");
+        assertThat(FastAnswers.getOrNull("k", answer).etag()).isEqualTo("node1@1:7");
     }
 
     @ParameterizedTest
@@ -185,15 +185,15 @@ class PlainAnswersTest {
         HttpCall.Answer answer = answer(foundDocument(document), null);
 
         assertThat(assertAsByTheParser(answer)).isTrue();
-        assertThat(PlainAnswers.getOrNull("k", answer).value()).isEqualTo(Value.json(document));
+        assertThat(FastAnswers.getOrNull("k", answer).value()).isEqualTo(Value.json(document));
     }
 
     @Test
     void an_answer_about_another_key_or_without_a_value_is_left_to_the_parser() {
         Versioned state = Versions.first("k", "node1@1", 1, "v").versioned();
 
-        assertThat(PlainAnswers.getOrNull("other", answer(found(state), null))).isNull();
-        assertThat(PlainAnswers.getOrNull("k", answer(written(state, false), null)))
+        assertThat(FastAnswers.getOrNull("other", answer(found(state), null))).isNull();
+        assertThat(FastAnswers.getOrNull("k", answer(written(state, false), null)))
                 .isNull();
     }
 

@@ -10,14 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads what {@link PlainLineWriter} writes, in a fraction of the time that a JSON parser takes, and nothing else: whatever
+ * Reads what {@link FastLineWriter} writes, in a fraction of the time that a JSON parser takes, and nothing else: whatever
  * looks different by a byte is left to {@link RecordCodec}, which says what is wrong with it. So are the good lines that no node
  * makes: those with an actor that is not plain ASCII, or a counter of 19 digits. The spelling is checked while reading.
  *
  * <p>A line with one sibling, as most are, can be looked at where it lies: a store that is read back consists of millions. Only a key,
  * value or type that is not plain ASCII gets an array of its own. One instance reads one line after another; used by one thread.
  */
-public final class PlainLine {
+public final class FastLine {
     private static final int LONGEST_NUMBER = 18;
     private static final int LOGICAL_DIGITS = 5;
     private static final int FEW = 2;
@@ -91,10 +91,10 @@ public final class PlainLine {
     }
 
     /** The line is another, or not in order. Thrown and caught here, and too common to walk the stack for. */
-    private static final class NotPlain extends Exception {
+    private static final class NotFast extends Exception {
         private static final long serialVersionUID = 1;
 
-        private NotPlain() {
+        private NotFast() {
             super("the record is not in the canonical format", null, false, false);
         }
     }
@@ -106,11 +106,11 @@ public final class PlainLine {
      * @return null when it is anything else
      */
     static Record recordOrNull(byte[] line) {
-        PlainLine plain = new PlainLine();
+        FastLine plain = new FastLine();
         try {
             plain.parse(line, 0, line.length);
             return plain.toRecord(line);
-        } catch (NotPlain | IllegalArgumentException e) {
+        } catch (NotFast | IllegalArgumentException e) {
             return null;
         }
     }
@@ -129,7 +129,7 @@ public final class PlainLine {
         try {
             parse(bytes, offset, end);
             return siblingCount == 1 && isOneSibling();
-        } catch (NotPlain e) {
+        } catch (NotFast e) {
             return false;
         }
     }
@@ -166,15 +166,15 @@ public final class PlainLine {
         return covered && sibling.counter >= 1;
     }
 
-    private void parse(byte[] bytes, int offset, int end) throws NotPlain {
+    private void parse(byte[] bytes, int offset, int end) throws NotFast {
         line = bytes;
         from = offset;
         to = end;
         at = offset;
         require(end - offset > Checksum.SUFFIX_LENGTH);
-        take(PlainLineWriter.KEY);
+        take(FastLineWriter.KEY);
         name(key);
-        take(PlainLineWriter.SIBLINGS);
+        take(FastLineWriter.SIBLINGS);
         siblingCount = 0;
         if (line[at] != ']') {
             sibling();
@@ -183,7 +183,7 @@ public final class PlainLine {
                 sibling();
             }
         }
-        take(PlainLineWriter.CONTEXT);
+        take(FastLineWriter.CONTEXT);
         contextSize = 0;
         if (line[at] != '}') {
             entry();
@@ -198,25 +198,25 @@ public final class PlainLine {
         require(at == keyAttributesTo());
     }
 
-    private void sibling() throws NotPlain {
+    private void sibling() throws NotFast {
         if (siblingCount == siblings.length) {
             siblings = Arrays.copyOf(siblings, 2 * siblingCount);
             Arrays.setAll(siblings, i -> siblings[i] == null ? new Part() : siblings[i]);
         }
         Part part = siblings[siblingCount++];
-        take(PlainLineWriter.DOT);
+        take(FastLineWriter.DOT);
         part.actorFrom = at;
         skipPlain();
         part.actorTo = at;
-        take(PlainLineWriter.COUNTER);
+        take(FastLineWriter.COUNTER);
         part.counter = number();
-        take(PlainLineWriter.TIMESTAMP);
+        take(FastLineWriter.TIMESTAMP);
         part.timestamp = parsedTimestamp();
         part.value.bytes = null;
         part.type.bytes = null;
-        if (!took(PlainLineWriter.TOMBSTONE)) {
+        if (!took(FastLineWriter.TOMBSTONE)) {
             value(part.value);
-            if (took(PlainLineWriter.TYPE)) {
+            if (took(FastLineWriter.TYPE)) {
                 name(part.type);
             }
             take('"');
@@ -227,13 +227,13 @@ public final class PlainLine {
         take('}');
     }
 
-    private void value(Span value) throws NotPlain {
+    private void value(Span value) throws NotFast {
         if (skipsValues) {
-            require(took(PlainLineWriter.VALUE) || took(PlainLineWriter.BASE64));
+            require(took(FastLineWriter.VALUE) || took(FastLineWriter.BASE64));
             at = ByteScan.closingQuote(line, at, to);
             require(at < to);
-        } else if (!took(PlainLineWriter.VALUE)) {
-            take(PlainLineWriter.BASE64);
+        } else if (!took(FastLineWriter.VALUE)) {
+            take(FastLineWriter.BASE64);
             decoded(value, texts().base64OrNull(line, at, to));
             require(texts.wasCanonical() && !Utf8.isValid(value.bytes));
         } else if (!tookPlain(value)) {
@@ -242,14 +242,14 @@ public final class PlainLine {
         }
     }
 
-    /** A key or a type. These are spelt as {@link PlainJson#putText(String)} does, and short enough to be spelt again. */
-    private void name(Span name) throws NotPlain {
+    /** A key or a type. These are spelt as {@link FastJson#putText(String)} does, and short enough to be spelt again. */
+    private void name(Span name) throws NotFast {
         if (tookPlain(name)) {
             return;
         }
         int start = at;
         decoded(name, texts().textOrNull(line, at, to));
-        PlainJson spelt = new PlainJson(at - start);
+        FastJson spelt = new FastJson(at - start);
         spelt.putText(name.text());
         require(Arrays.equals(line, start, at, spelt.bytes(), 0, spelt.length()));
     }
@@ -271,13 +271,13 @@ public final class PlainLine {
         return texts;
     }
 
-    private void decoded(Span span, byte[] bytesOrNull) throws NotPlain {
+    private void decoded(Span span, byte[] bytesOrNull) throws NotFast {
         require(bytesOrNull != null);
         span.set(bytesOrNull, 0, bytesOrNull.length);
         at = texts.end();
     }
 
-    private void entry() throws NotPlain {
+    private void entry() throws NotFast {
         if (contextSize == counters.length) {
             counters = Arrays.copyOf(counters, 2 * contextSize);
             actors = Arrays.copyOf(actors, 4 * contextSize);
@@ -286,11 +286,11 @@ public final class PlainLine {
         actors[2 * contextSize] = at;
         skipPlain();
         actors[2 * contextSize + 1] = at;
-        take(PlainJson.ENTRY);
+        take(FastJson.ENTRY);
         counters[contextSize++] = number();
     }
 
-    private long parsedTimestamp() throws NotPlain {
+    private long parsedTimestamp() throws NotFast {
         long millis = number();
         take('.');
         int logical = 0;
@@ -303,7 +303,7 @@ public final class PlainLine {
     }
 
     /** Digits without a superfluous zero. */
-    private long number() throws NotPlain {
+    private long number() throws NotFast {
         int start = at;
         long number = 0;
         while (isDigit(line[at])) {
@@ -319,25 +319,25 @@ public final class PlainLine {
     }
 
     /** On to what ends a text. */
-    private void skipPlain() throws NotPlain {
+    private void skipPlain() throws NotFast {
         at = ByteScan.plainEnd(line, at, to);
         require(at < to);
     }
 
-    private void skipAttributes() throws NotPlain {
+    private void skipAttributes() throws NotFast {
         if (line[at] == ',') {
             at = Attributes.end(line, at, keyAttributesTo());
             require(at > 0);
         }
     }
 
-    private void take(char expected) throws NotPlain {
+    private void take(char expected) throws NotFast {
         require(line[at] == expected);
         at++;
         require(at < to);
     }
 
-    private void take(byte[] expected) throws NotPlain {
+    private void take(byte[] expected) throws NotFast {
         require(took(expected));
     }
 
@@ -349,9 +349,9 @@ public final class PlainLine {
         return there;
     }
 
-    private static void require(boolean asExpected) throws NotPlain {
+    private static void require(boolean asExpected) throws NotFast {
         if (!asExpected) {
-            throw new NotPlain();
+            throw new NotFast();
         }
     }
 
@@ -359,12 +359,12 @@ public final class PlainLine {
     public Record toRecord() {
         try {
             return toRecord(Arrays.copyOfRange(line, from, to));
-        } catch (NotPlain e) {
+        } catch (NotFast e) {
             throw new IllegalStateException("A stored record passed validation but could not be decoded", e);
         }
     }
 
-    private Record toRecord(byte[] kept) throws NotPlain {
+    private Record toRecord(byte[] kept) throws NotFast {
         List<Sibling> made = new ArrayList<>(siblingCount);
         for (int i = 0; i < siblingCount; i++) {
             made.add(sibling(siblings[i]));
