@@ -104,7 +104,7 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
 
     private Future<KeyPage> list(ListOptions options, Duration otherwise) {
         Duration patience = options.timeout() != null ? options.timeout() : otherwise;
-        return Requests.guarded(() -> Insistence.ask(vertx, patience, left -> page(KvRequest.list(options), left)));
+        return Requests.guarded(() -> ListRetry.ask(vertx, patience, left -> page(KvRequest.list(options), left)));
     }
 
     @Override

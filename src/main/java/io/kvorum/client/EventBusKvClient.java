@@ -98,7 +98,7 @@ final class EventBusKvClient extends AbstractKvClient {
 
     @Override
     public Future<Long> count(String prefix) {
-        return Requests.guarded(() -> ask(KvRequest.count(prefix), Insistence.COUNTING, Answers::count));
+        return Requests.guarded(() -> ask(KvRequest.count(prefix), ListRetry.COUNTING, Answers::count));
     }
 
     private <T> Future<T> ask(KvRequest request, Duration timeout, Function<JsonObject, T> parser) {

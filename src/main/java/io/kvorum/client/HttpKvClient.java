@@ -9,8 +9,8 @@ import io.kvorum.client.http.SinglePayload;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.KvRequest;
-import io.kvorum.client.transport.HttpExchange;
 import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.RetryingCall;
 import io.kvorum.client.watch.HttpWatch;
 import io.kvorum.client.watch.WatchAnswers;
 import io.kvorum.client.watch.WatchTransport;
@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** {@link KvClient} over HTTP: {@link HttpRequests} renders a request, {@link HttpExchange} delivers it, and this reads the answer. */
+/** {@link KvClient} over HTTP: {@link HttpRequests} renders a request, {@link RetryingCall} delivers it, and this reads the answer. */
 final class HttpKvClient extends AbstractKvClient {
     private static final int NOT_MODIFIED = 304;
 
@@ -122,7 +122,7 @@ final class HttpKvClient extends AbstractKvClient {
         // A node that is silent is known by the short question, which waits for less.
         return list(ListOptions.of(prefix).limit(1)).compose(first -> {
             HttpCall<Long> call = HttpRequests.of(KvRequest.count(prefix), answer -> Answers.count(answer.json()));
-            return transport.send(new SinglePayload<>(call, Payload.Policy.ONCE), null, Insistence.COUNTING);
+            return transport.send(new SinglePayload<>(call, Payload.Policy.ONCE), null, ListRetry.COUNTING);
         });
     }
 

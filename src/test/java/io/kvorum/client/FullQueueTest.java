@@ -8,8 +8,8 @@ import io.kvorum.client.http.HttpRequests;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.http.SinglePayload;
 import io.kvorum.client.protocol.KvRequest;
-import io.kvorum.client.transport.HttpExchange;
 import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.RetryingCall;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.vertx.core.Future;
@@ -66,7 +66,7 @@ class FullQueueTest {
         ManualScheduler timers = new ManualScheduler(clock);
         KvRequest get = KvRequest.get("refused", GetOptions.DEFAULT);
         Payload<Integer> call = new SinglePayload<>(HttpRequests.lazily(get, HttpCall.Answer::status), get, null);
-        HttpExchange<Integer> exchange = new HttpExchange<>(
+        RetryingCall<Integer> exchange = new RetryingCall<>(
                 transport, call, timers, null, LONG, null, transport.endpoints().inOrder());
 
         Future<Void> started =

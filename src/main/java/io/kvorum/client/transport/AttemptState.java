@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.failover.EndpointStats;
-import io.kvorum.client.failover.Setback;
+import io.kvorum.client.failover.RetryReason;
 
 /** How one attempt of a call at one endpoint has fared so far. */
 class AttemptState {
@@ -21,7 +21,7 @@ class AttemptState {
     long tookMillis;
     boolean open = true;
     /** Null unless it has failed. */
-    Setback setback;
+    RetryReason retryReason;
     /** Milliseconds that the endpoint may take, so that as much is left for each of the others. */
     final long share;
 

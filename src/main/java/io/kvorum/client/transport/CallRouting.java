@@ -5,13 +5,13 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.failover.Endpoints;
-import io.kvorum.client.failover.Setback;
+import io.kvorum.client.failover.RetryReason;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.http.Payload.Policy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides for one {@link HttpExchange} which endpoint is next, when to hedge, what a retry costs, and what the call has shown of its endpoints. */
+/** Decides for one {@link RetryingCall} which endpoint is next, when to hedge, what a retry costs, and what the call has shown of its endpoints. */
 final class CallRouting {
     private static final int MAX_OPEN_ATTEMPTS = 3;
     /** Larger payloads say little about an endpoint's usual latency. */
@@ -104,17 +104,17 @@ final class CallRouting {
     }
 
     /** Whether the budget allows an attempt at the target after this one. */
-    boolean pay(AttemptState source, Endpoint target, Setback setback) {
+    boolean pay(AttemptState source, Endpoint target, RetryReason retryReason) {
         boolean isFailover = endpoints.isBetter(target, source.endpoint);
-        if (setback == Setback.UNSENT
+        if (retryReason == RetryReason.UNSENT
                 || payload.policy() == Policy.ONCE
                 || (isFailover && endpoints.stats(target).hasCopedSince(source.sinceNanos, HttpTransport.nanoTime()))) {
             return true;
         }
-        paidForOutage = !setback.isLoad();
+        paidForOutage = !retryReason.isLoad();
         // Without a trial, a call could wait until its deadline for a budget that no other call refills.
         boolean mayHaveRecovered = !source.open && !endpoints.stats(target).hasRefusedLately(HttpTransport.nanoTime());
-        boolean allowsTrial = paidForOutage || mayHaveRecovered || (isFailover && setback == Setback.SLOW);
+        boolean allowsTrial = paidForOutage || mayHaveRecovered || (isFailover && retryReason == RetryReason.SLOW);
         return allowsTrial
                 ? transport.budget().tryRetryAfterOutage()
                 : transport.budget().tryRetry();
@@ -135,11 +135,11 @@ final class CallRouting {
             }
         }
         for (AttemptState other : attempts) {
-            boolean wasRefused = round == 1 && other.setback != null && other.setback != Setback.UNSENT;
+            boolean wasRefused = round == 1 && other.retryReason != null && other.retryReason != RetryReason.UNSENT;
             boolean wasOvertaken = other.open && other.ageMillis() > 3 * winner.tookMillis;
             if ((wasRefused || wasOvertaken) && !other.endpoint.equals(winner.endpoint)) {
                 endpoints.avoid(other.endpoint, other.sinceNanos);
-            } else if (isSample && other.setback == null) {
+            } else if (isSample && other.retryReason == null) {
                 // A hedge that was no faster teaches the client to wait longer before the next.
                 other.stats.sample(payload.isWrite(), tookNanos);
             }

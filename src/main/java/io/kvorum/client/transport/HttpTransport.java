@@ -67,7 +67,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The connections of one client, shared by all its requests; each request is an {@link HttpExchange}. */
+/** The connections of one client, shared by all its requests; each request is an {@link RetryingCall}. */
 public final class HttpTransport {
     private static final Clock CLOCK = new SystemClock();
 
@@ -226,7 +226,7 @@ public final class HttpTransport {
     }
 
     private <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience, Long waitMillis) {
-        return start(new HttpExchange<>(this, call, timers, timeout, patience, waitMillis, endpoints.inOrder()));
+        return start(new RetryingCall<>(this, call, timers, timeout, patience, waitMillis, endpoints.inOrder()));
     }
 
     /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
@@ -240,14 +240,14 @@ public final class HttpTransport {
         Duration timeout = request.timeout();
         Duration patience = timeout != null ? timeout : options.timeout();
         if (batchContext == null) {
-            Future<T> result = start(new HttpExchange<>(this, call, timers, timeout, patience, null, byKey(request)));
+            Future<T> result = start(new RetryingCall<>(this, call, timers, timeout, patience, null, byKey(request)));
             return routing == null ? result : result.andThen(ended -> readRuns.saw(ended.result()));
         }
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
         Supplier<Future<T>> exchanged = () -> {
             List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
-            return new HttpExchange<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
+            return new RetryingCall<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
                     .startInOutboxes(request, fitsBatch);
         };
         // Inside of compose, so that the caller hears of whatever is thrown.
@@ -280,7 +280,7 @@ public final class HttpTransport {
 
     /** Sends a request to this endpoint and to no other. */
     <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
-        return start(new HttpExchange<>(
+        return start(new RetryingCall<>(
                 this,
                 new SinglePayload<>(call, Payload.Policy.ONCE),
                 timers,
@@ -290,7 +290,7 @@ public final class HttpTransport {
                 List.of(endpoint)));
     }
 
-    private <T> Future<T> start(HttpExchange<T> exchange) {
+    private <T> Future<T> start(RetryingCall<T> exchange) {
         Context context = vertx.getOrCreateContext();
         if (context == Vertx.currentContext()) {
             exchange.start();

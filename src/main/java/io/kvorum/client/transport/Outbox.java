@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The calls of keys that wait for one endpoint. It decides when they leave, and which of them share a batch. What an answer or a
- * failure means is left to each call's {@link HttpExchange}. Used on one context.
+ * failure means is left to each call's {@link RetryingCall}. Used on one context.
  *
  * <ol>
  *   <li>A call that finds no request under way leaves at once, as a request of its own.
  *   <li>While two calls or more are under way, further ones gather until these have ended, a batch is full, or 10 ms have passed.
- *       They wait longer only when all connections are in use. See also {@link Gathering} and {@link #ENOUGH_READS}.
+ *       They wait longer only when all connections are in use. See also {@link Linger} and {@link #ENOUGH_READS}.
  *   <li>Calls leave in the order in which they came. A batch has each key once, because a node runs the items of one key one after
  *       the other, and each would wait for the disk. Equal reads share an item.
  *   <li>Batches go only to an endpoint that has shown that it answers items in any order. Else a slow item would hold up the rest.
@@ -53,7 +53,7 @@ final class Outbox {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HttpTransport transport;
-    private final Gathering gathering;
+    private final Linger linger;
     private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
@@ -67,7 +67,7 @@ final class Outbox {
 
     private boolean flushesSoon;
     /** Null while no call lingers. */
-    private Scheduler.Cancellable linger;
+    private Scheduler.Cancellable lingerTimer;
 
     private boolean takesBatches;
     private long nextProbeNanos = HttpTransport.nanoTime();
@@ -108,9 +108,9 @@ final class Outbox {
         void failed(Throwable failure);
     }
 
-    Outbox(HttpTransport transport, Scheduler scheduler, Gathering gathering, Endpoint endpoint) {
+    Outbox(HttpTransport transport, Scheduler scheduler, Linger linger, Endpoint endpoint) {
         this.transport = transport;
-        this.gathering = gathering;
+        this.linger = linger;
         this.scheduler = scheduler;
         this.endpoint = endpoint;
     }
@@ -121,7 +121,7 @@ final class Outbox {
             return;
         }
         waiting.add(call);
-        if (underWay.isEmpty() && waiting.size() == 1 && !gathering.isOn()) {
+        if (underWay.isEmpty() && waiting.size() == 1 && !linger.isOn()) {
             flush();
         } else if (hasEnoughReads(call)) {
             sendDue(waiting.size());
@@ -143,7 +143,7 @@ final class Outbox {
     }
 
     private boolean mayLeave() {
-        return !takesBatches || waiting.size() >= MOST_CALLS || (!isBusy() && !gathering.isOn());
+        return !takesBatches || waiting.size() >= MOST_CALLS || (!isBusy() && !linger.isOn());
     }
 
     private boolean hasEnoughReads(Call last) {
@@ -153,9 +153,9 @@ final class Outbox {
     }
 
     private void linger() {
-        if (linger == null) {
-            linger = scheduler.after(LINGER_MILLIS, () -> {
-                linger = null;
+        if (lingerTimer == null) {
+            lingerTimer = scheduler.after(LINGER_MILLIS, () -> {
+                lingerTimer = null;
                 awaited.clear();
                 awaitedCalls = 0;
                 flush();
@@ -197,9 +197,9 @@ final class Outbox {
 
     /** Sends so many calls, if there are connections for them, and any others that may leave. */
     private void sendDue(int calls) {
-        if (linger != null) {
-            linger.cancel();
-            linger = null;
+        if (lingerTimer != null) {
+            lingerTimer.cancel();
+            lingerTimer = null;
         }
         int due = calls;
         while (first() != null && underWay.size() < transport.options().connections() && (due > 0 || mayLeave())) {
@@ -230,7 +230,7 @@ final class Outbox {
             awaitedCalls -= calls.size();
         }
         if (calls.size() > 1) {
-            gathering.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
+            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
         }
         if (!waiting.isEmpty()) {
             flushSoon();

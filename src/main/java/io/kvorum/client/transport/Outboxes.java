@@ -6,17 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The outboxes of one client. They share one {@link Gathering}, because a caller's next call may be for another endpoint. Used on one context. */
+/** The outboxes of one client. They share one {@link Linger}, because a caller's next call may be for another endpoint. Used on one context. */
 public final class Outboxes {
     private final HttpTransport transport;
     private final Scheduler scheduler;
     private final Map<Endpoint, Outbox> byEndpoint = new LinkedHashMap<>();
-    private final Gathering gathering;
+    private final Linger linger;
 
     Outboxes(HttpTransport transport, Scheduler scheduler) {
         this.transport = transport;
         this.scheduler = scheduler;
-        this.gathering = new Gathering(scheduler, this::isAnyBusy, this::flushAll);
+        this.linger = new Linger(scheduler, this::isAnyBusy, this::flushAll);
     }
 
     private boolean isAnyBusy() {
@@ -38,14 +38,14 @@ public final class Outboxes {
 
     void add(Endpoint endpoint, Outbox.Call call) {
         byEndpoint
-                .computeIfAbsent(endpoint, first -> new Outbox(transport, scheduler, gathering, endpoint))
+                .computeIfAbsent(endpoint, first -> new Outbox(transport, scheduler, linger, endpoint))
                 .add(call);
-        gathering.callCame();
+        linger.callCame();
     }
 
     /** Whether so many calls are waiting, under way or expected that one more is likely to share a batch. */
     boolean expectBatches() {
-        if (gathering.isOn()) {
+        if (linger.isOn()) {
             return true;
         }
         int calls = 0;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * One call as an HTTP request of its own, as {@link SharedBatch} is for many. What its answer or failure means is left to the call's
- * {@link HttpExchange}.
+ * {@link RetryingCall}.
  *
  * @param waitMillis how long the node may hold it; null unless it is a long poll
  * @param responding is given the progress of the response once that has begun

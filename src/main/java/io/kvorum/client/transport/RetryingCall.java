@@ -13,7 +13,7 @@ import io.kvorum.client.failover.EndpointStats;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.FailureLog;
 import io.kvorum.client.failover.HealthChecks.Report;
-import io.kvorum.client.failover.Setback;
+import io.kvorum.client.failover.RetryReason;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.http.Payload.Policy;
@@ -54,7 +54,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>One timer drives all waiting, and a healthy call ends before it first fires. The wait of a long poll comes on top of the deadline.
  * The rules are the same whether an attempt is a request of its own, or waits in an {@link Outbox} and travels in a batch.
  */
-public final class HttpExchange<T> {
+public final class RetryingCall<T> {
     private static final Backoff PAUSES =
             new Backoff(40, 400, () -> ThreadLocalRandom.current().nextLong());
     private static final long FIRST_REVIEW_MILLIS = 100;
@@ -115,7 +115,7 @@ public final class HttpExchange<T> {
     /** Null unless the call waits for its token. */
     private Promise<Void> renewal;
 
-    public HttpExchange(
+    public RetryingCall(
             HttpTransport transport,
             Payload<T> payload,
             Scheduler timers,
@@ -262,7 +262,7 @@ public final class HttpExchange<T> {
         Turn turn = payload.canRepeat() && !hasNoTimeForRepeat() ? payload.takeTurn(!isBetter) : Turn.WAIT;
         if (turn == Turn.REPLACED) {
             succeedWithoutResponse();
-        } else if (turn == Turn.GO && routing.mayHedge() && routing.pay(attempt, target, Setback.SLOW)) {
+        } else if (turn == Turn.GO && routing.mayHedge() && routing.pay(attempt, target, RetryReason.SLOW)) {
             beginWhenDue(target);
         }
     }
@@ -288,7 +288,7 @@ public final class HttpExchange<T> {
             giveUp();
         } else {
             Endpoint target = routing.target();
-            if (routing.pay(latest, target, latest.setback)) {
+            if (routing.pay(latest, target, latest.retryReason)) {
                 beginWhenDue(target);
             } else if (isWorthWaitingFor(target)) {
                 after(reviewMillis(elapsedMillis()), this::retry);
@@ -309,7 +309,7 @@ public final class HttpExchange<T> {
     /** Whether to wait for the budget. Callers should hear at once of nodes that are all full or overloaded. */
     private boolean isWorthWaitingFor(Endpoint target) {
         boolean isGeneral = endpoints.stats(target).hasRefusedLately(HttpTransport.nanoTime());
-        boolean mayPass = latest.setback.mayPass() && latest.setback != Setback.OVERLOADED;
+        boolean mayPass = latest.retryReason.mayPass() && latest.retryReason != RetryReason.OVERLOADED;
         return !isGeneral || payload.isInDoubt() || (mayPass && deservesRound());
     }
 
@@ -430,11 +430,12 @@ public final class HttpExchange<T> {
             beginWhenDue(endpoints.isBetter(routing.target(), attempt.endpoint) ? routing.target() : attempt.endpoint);
             return;
         }
-        attempt.setback = Setback.of(failure, attempt.tookMillis);
+        attempt.retryReason = RetryReason.of(failure, attempt.tookMillis);
         attempt.stats.refused(HttpTransport.nanoTime());
-        if (attempt.setback == Setback.STARTING || (attempt.setback.mayPass() && payload.policy() == Policy.INSIST)) {
+        if (attempt.retryReason == RetryReason.STARTING
+                || (attempt.retryReason.mayPass() && payload.policy() == Policy.INSIST)) {
             retryUntilMillis = timeoutMillis;
-        } else if (attempt.setback.mayPass() && retryUntilMillis == 0) {
+        } else if (attempt.retryReason.mayPass() && retryUntilMillis == 0) {
             retryUntilMillis = elapsedMillis() + PASSING_MILLIS;
         }
         halted = next == Next.UNKNOWN || (payload.isWrite() && unknownOutcomes >= MAX_UNKNOWN_OUTCOMES);
@@ -673,7 +674,7 @@ public final class HttpExchange<T> {
 
         private void endUnsent() {
             close();
-            setback = Setback.UNSENT;
+            retryReason = RetryReason.UNSENT;
             if (this == latest) {
                 retry();
             } else if (halted) {
@@ -704,7 +705,7 @@ public final class HttpExchange<T> {
         @Override
         public void answered(HttpCall.Answer answer) {
             if (close()) {
-                HttpExchange.this.answered(this, answer);
+                RetryingCall.this.answered(this, answer);
             }
         }
 

@@ -4,7 +4,7 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.failure.FailureCode;
 
 /** Why a call needs another attempt, which decides what the attempt costs and for how long the client tries. */
-public enum Setback {
+public enum RetryReason {
     /** Nothing reached a node, so the next attempt adds no load. */
     UNSENT,
     /** A connection broke, or a proxy answered in place of a node. */
@@ -20,7 +20,7 @@ public enum Setback {
     /** An attempt is overdue, or took long to fail. */
     SLOW;
 
-    public static Setback of(KvClientException failure, long tookMillis) {
+    public static RetryReason of(KvClientException failure, long tookMillis) {
         if (failure.status() == 0 || failure.codeText().isEmpty()) {
             return BROKEN;
         }

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * calls at once. If the first of these left alone, the batches would get ever smaller. The wait also lets the batches to other endpoints
  * end: batches that leave together share the fsyncs of the replicas. Used on one context.
  */
-final class Gathering {
+final class Linger {
     private static final long RETURN_MILLIS = 1;
 
     /** An endpoint that is slower than the others costs their calls no more than this. */
@@ -25,7 +25,7 @@ final class Gathering {
     private Scheduler.Cancellable patience;
 
     /** @param ended is told when the calls may leave */
-    Gathering(Scheduler scheduler, BooleanSupplier batchIsUnderWay, Runnable ended) {
+    Linger(Scheduler scheduler, BooleanSupplier batchIsUnderWay, Runnable ended) {
         this.scheduler = scheduler;
         this.batchIsUnderWay = batchIsUnderWay;
         this.ended = ended;

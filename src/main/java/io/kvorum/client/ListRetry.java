@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Asks again while nodes answer that they cannot tell now: the first list takes a node of many keys some seconds. */
-final class Insistence {
+final class ListRetry {
     /** Patience with a count, which takes a node some seconds for a million keys. */
     static final Duration COUNTING = Duration.ofMinutes(10);
 
     private static final long PAUSE_MILLIS = 200;
 
-    private Insistence() {}
+    private ListRetry() {}
 
     /**
      * The first answer, or the last refusal.

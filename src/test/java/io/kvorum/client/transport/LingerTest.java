@@ -7,21 +7,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class GatheringTest {
+class LingerTest {
     private final VirtualTime time = new VirtualTime();
     private boolean batchIsUnderWay;
     private int ends;
-    private final Gathering gathering = new Gathering(time.scheduler(), () -> batchIsUnderWay, () -> ends++);
+    private final Linger linger = new Linger(time.scheduler(), () -> batchIsUnderWay, () -> ends++);
 
     @Test
     void calls_leave_as_soon_as_all_callers_of_the_batch_are_back() {
-        gathering.batchEnded(2, 3);
-        gathering.callCame();
-        assertThat(gathering.isOn()).isTrue();
+        linger.batchEnded(2, 3);
+        linger.callCame();
+        assertThat(linger.isOn()).isTrue();
 
-        gathering.callCame();
+        linger.callCame();
 
-        assertThat(gathering.isOn()).isFalse();
+        assertThat(linger.isOn()).isFalse();
         time.advance(100);
         assertThat(ends).isOne();
     }
@@ -29,14 +29,14 @@ class GatheringTest {
     @Test
     void calls_wait_for_the_batch_to_another_endpoint_and_for_its_callers() {
         batchIsUnderWay = true;
-        gathering.batchEnded(1, 3);
-        gathering.callCame();
+        linger.batchEnded(1, 3);
+        linger.callCame();
         batchIsUnderWay = false;
-        gathering.batchEnded(2, 3);
-        gathering.callCame();
+        linger.batchEnded(2, 3);
+        linger.callCame();
         assertThat(ends).isZero();
 
-        gathering.callCame();
+        linger.callCame();
 
         assertThat(ends).isOne();
     }
@@ -45,9 +45,9 @@ class GatheringTest {
     @CsvSource({"false, 900, 1", "true, 0, 1", "true, 3, 3", "true, 900, 4"})
     void the_wait_is_limited_and_a_later_batch_does_not_prolong_it(boolean other, long tookMillis, long waitMillis) {
         batchIsUnderWay = other;
-        gathering.batchEnded(2, tookMillis);
+        linger.batchEnded(2, tookMillis);
         time.advance(waitMillis - 1);
-        gathering.batchEnded(2, tookMillis);
+        linger.batchEnded(2, tookMillis);
         assertThat(ends).isZero();
 
         time.advance(1);
@@ -57,9 +57,9 @@ class GatheringTest {
 
     @Test
     void a_call_that_follows_no_batch_waits_for_nothing() {
-        gathering.callCame();
+        linger.callCame();
 
-        assertThat(gathering.isOn()).isFalse();
+        assertThat(linger.isOn()).isFalse();
         assertThat(ends).isZero();
     }
 }
