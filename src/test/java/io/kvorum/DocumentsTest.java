@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentsTest {
     private static final Path MANUAL = Path.of("src/docs");
     private static final int LONG_SENTENCE = 30;
-    private static final int MOST_WORDS = 4_500;
+    private static final int MAX_WORDS = 4_500;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```$");
     private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)]\\(([^)]*)\\)");
@@ -179,7 +179,7 @@ class DocumentsTest {
     void no_page_is_too_long(Path page) throws IOException {
         assertThat(Files.readString(page).strip().split("\\s+").length)
                 .as("words, as wc -w counts them; give a topic a page of its own")
-                .isLessThanOrEqualTo(MOST_WORDS);
+                .isLessThanOrEqualTo(MAX_WORDS);
     }
 
     @ParameterizedTest

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class Audit {
     public static final String LOGGER = "kvorum.audit";
 
-    static final int MOST_REFUSALS = 100;
+    static final int MAX_REFUSALS = 100;
     /** Fewer, so that one source cannot hide the others. */
-    static final int MOST_OF_A_SOURCE = 10;
+    static final int MAX_OF_A_SOURCE = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -55,7 +55,7 @@ public final class Audit {
      */
     public synchronized void refused(String source, Object... facts) {
         closePeriod();
-        if (written < MOST_REFUSALS && bySource.merge(source, 1, Integer::sum) <= MOST_OF_A_SOURCE) {
+        if (written < MAX_REFUSALS && bySource.merge(source, 1, Integer::sum) <= MAX_OF_A_SOURCE) {
             written++;
             write("refused", source, facts);
         } else {

@@ -12,7 +12,7 @@ import javax.crypto.spec.SecretKeySpec;
 /** A secret that all nodes of a cluster have. It never leaves this class: what travels is signed by it. Callable from any thread. */
 public final class ClusterSecret {
     /** Whoever has seen one signed call can try secrets at leisure, so a password does not do. */
-    private static final int LEAST_LENGTH = 32;
+    private static final int MIN_LENGTH = 32;
 
     private static final String ALGORITHM = "HmacSHA256";
 
@@ -37,8 +37,8 @@ public final class ClusterSecret {
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
-        if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < LEAST_LENGTH)) {
-            String found = lines.isEmpty() ? "no secrets" : "a secret shorter than " + LEAST_LENGTH + " characters";
+        if (lines.isEmpty() || lines.stream().anyMatch(line -> line.length() < MIN_LENGTH)) {
+            String found = lines.isEmpty() ? "no secrets" : "a secret shorter than " + MIN_LENGTH + " characters";
             throw new IllegalArgumentException("it contains " + found
                     + ". Put one secret on each line; generate secrets with \"openssl rand -hex 32\"");
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Counts the recent failures of each source, and forgives them one by one as time goes by. Callable from any thread. */
 public final class Strikes {
-    static final int MOST_SOURCES = 10_000;
+    static final int MAX_SOURCES = 10_000;
 
     private final Clock clock;
     private final int most;
@@ -32,7 +32,7 @@ public final class Strikes {
         long now = clock.nanoTime();
         long left = Math.min(most * strikeNanos, left(clearNanos.remove(source), now) + strikeNanos);
         clearNanos.put(source, now + left);
-        if (clearNanos.size() > MOST_SOURCES) {
+        if (clearNanos.size() > MAX_SOURCES) {
             clearNanos.remove(clearNanos.keySet().iterator().next());
         }
         return strikes(left);

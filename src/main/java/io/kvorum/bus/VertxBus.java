@@ -35,7 +35,7 @@ public final class VertxBus implements Bus {
     private static final long SWEEP_MILLIS = 250;
 
     /** A message is answered in one task, which must not hold up its loop for long. */
-    static final int MOST_GATHERED = 64;
+    static final int MAX_GATHERED = 64;
 
     private final Vertx vertx;
     private final Map<String, Sender> senders = new ConcurrentHashMap<>();
@@ -142,7 +142,7 @@ public final class VertxBus implements Bus {
         /** Yields the message that the question begins; null when it has joined one. */
         private synchronized List<Delivery> gather(Delivery delivery) {
             boolean joins = gathered != null
-                    && gathered.size() < MOST_GATHERED
+                    && gathered.size() < MAX_GATHERED
                     && gathered.get(0).askingThread == delivery.askingThread;
             if (!joins) {
                 gathered = new ArrayList<>();

@@ -14,9 +14,9 @@ import java.util.List;
  */
 final class Batches {
     /** A node runs as many side by side, so the deadline of one does for all. */
-    private static final int MOST = 256;
+    private static final int MAX = 256;
 
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final Transport transport;
     private final KvClient client;
@@ -70,13 +70,13 @@ final class Batches {
         List<Integer> part = new ArrayList<>();
         int next = first;
         long bytes = 0;
-        while (next < outcomes.length && part.size() < MOST) {
+        while (next < outcomes.length && part.size() < MAX) {
             BatchRequest request = requests.get(next);
             if (request.refusal() != null) {
                 outcomes[next] = BatchOutcome.failed(request.key(), request.refusal());
             } else {
                 bytes += request.valueBytes();
-                if (bytes > MOST_BYTES && !part.isEmpty()) {
+                if (bytes > MAX_BYTES && !part.isEmpty()) {
                     break;
                 }
                 part.add(next);

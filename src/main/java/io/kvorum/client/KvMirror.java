@@ -39,7 +39,7 @@ public final class KvMirror implements AutoCloseable {
 
     private final Runnable stop;
     private final Clock clock;
-    private final long mostBytes;
+    private final long maxBytes;
     private final ListenerLag lag;
     private final NavigableMap<String, KeyEntry> entries = new ConcurrentSkipListMap<>();
     private final Promise<KvMirror> ready = Promise.promise();
@@ -60,10 +60,10 @@ public final class KvMirror implements AutoCloseable {
         this(stop, new SystemClock(), Runtime.getRuntime().maxMemory() / 4);
     }
 
-    KvMirror(Runnable stop, Clock clock, long mostBytes) {
+    KvMirror(Runnable stop, Clock clock, long maxBytes) {
         this.stop = stop;
         this.clock = clock;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.lag = new ListenerLag(clock.nanoTime());
     }
 
@@ -174,8 +174,8 @@ public final class KvMirror implements AutoCloseable {
             return;
         }
         bytes += size(after) - size(before);
-        if (bytes > mostBytes) {
-            String detail = "The mirrored data exceeds the limit of " + mostBytes
+        if (bytes > maxBytes) {
+            String detail = "The mirrored data exceeds the limit of " + maxBytes
                     + " bytes (a quarter of the heap). Use a more specific prefix, omit the values, or increase -Xmx";
             end(new RejectedException(Failure.of(FailureCode.TOO_LARGE, detail)));
             stop.run();

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** The Vert.x of a {@link KvConnection}, and the bridge from its futures to the threads of a program. Thread-safe. */
 final class OwnVertx {
-    private static final int MOST_EVENT_LOOPS = 4;
+    private static final int MAX_EVENT_LOOPS = 4;
 
     private final Vertx vertx;
     private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
@@ -48,7 +48,7 @@ final class OwnVertx {
     /** @param batching whether all calls of keys run on one event loop. Further loops would then only pass their results on */
     OwnVertx(boolean batching) {
         int loops =
-                batching ? 1 : Math.min(MOST_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
+                batching ? 1 : Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
         vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(loops)
                 .setUseDaemonThread(true)

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClusterClock implements Clock {
     /** Two clocks cannot be read at the same instant, so a smaller difference proves no jump. */
-    private static final long LEAST_JUMP_MILLIS = 1_000;
+    private static final long MIN_JUMP_MILLIS = 1_000;
 
     private final Clock machine;
     private final long maxSkewMillis;
@@ -31,7 +31,7 @@ public final class ClusterClock implements Clock {
     public ClusterClock(Clock machine, long maxSkewMillis) {
         this.machine = machine;
         this.maxSkewMillis = maxSkewMillis;
-        this.jumpMillis = Math.max(LEAST_JUMP_MILLIS, maxSkewMillis);
+        this.jumpMillis = Math.max(MIN_JUMP_MILLIS, maxSkewMillis);
         this.jumpedNanos = machine.nanoTime();
         long origin = ownOrigin();
         this.comparison = new ClockComparison(origin, maxSkewMillis);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PeerHealth {
     /** A healthy peer may be silent for a shorter time, in a pause of its collector for example. */
-    private static final long LEAST_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** A silence of so many round trips is suspicious. */
     private static final int ROUND_TRIPS = 4;
     /** Each call moves the smoothed round-trip time by an eighth of its difference, as in TCP. */
@@ -70,7 +70,7 @@ public final class PeerHealth {
     /** Whether calls wait for the peer, and it has answered nothing for much longer than is usual. Any answer ends the suspicion. */
     public boolean isSuspected(long nowNanos) {
         return awaitedCalls > 0
-                && nowNanos - silentSinceNanos > Math.max(LEAST_SILENCE_NANOS, ROUND_TRIPS * roundTripNanos);
+                && nowNanos - silentSinceNanos > Math.max(MIN_SILENCE_NANOS, ROUND_TRIPS * roundTripNanos);
     }
 
     /** Forgets the failures so far: another node has reached the peer. */

@@ -461,7 +461,7 @@ public final class Topology {
 
     /** What every node will take in: see {@link #of}. */
     private static Topology after(long epoch, TopologyContent content) {
-        Topology next = new Topology(Math.max(epoch + 1, content.leastEpoch()), content);
+        Topology next = new Topology(Math.max(epoch + 1, content.minEpoch()), content);
         if (next.members.size() + next.joining.size() > MAX_MEMBERS || next.epoch > MAX_EPOCH) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,

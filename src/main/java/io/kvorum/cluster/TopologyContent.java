@@ -41,7 +41,7 @@ record TopologyContent(
     }
 
     /** A later change must come after those that a move makes. */
-    long leastEpoch() {
+    long minEpoch() {
         return Math.max(settledAt, layout.isMoving() ? layout.next().epoch() : 0);
     }
 

@@ -17,17 +17,17 @@ import java.util.regex.Pattern;
 
 /** Quotas: an object from prefix to limit in the file, and elsewhere {@code PREFIX=LIMIT} with commas between them. */
 final class QuotasType extends ConfigType<List<Quota>> {
-    private static final int MOST = 100;
-    private static final long MOST_BYTES = 1L << 50;
+    private static final int MAX = 100;
+    private static final long MAX_BYTES = 1L << 50;
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
     private static final String LIMITS = "a size such as 2GiB or a percentage such as 40%";
-    private static final String FEW = "a list of at most " + MOST + " quotas";
+    private static final String FEW = "a list of at most " + MAX + " quotas";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {
         List<Quota> quotas = new ArrayList<>();
-        if (!json.isObject() || json.size() > MOST) {
+        if (!json.isObject() || json.size() > MAX) {
             complaint.add("", show(json), expected());
             return quotas;
         }
@@ -42,7 +42,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     List<Quota> fromText(String text, Complaint complaint) {
         List<Quota> quotas = new ArrayList<>();
         String[] items = text.isEmpty() ? new String[0] : text.split(",", -1);
-        if (items.length > MOST) {
+        if (items.length > MAX) {
             complaint.add("", items.length + " quotas", FEW);
             return quotas;
         }
@@ -75,7 +75,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
 
     @Override
     void check(List<Quota> quotas, Complaint complaint) {
-        if (quotas.size() > MOST) {
+        if (quotas.size() > MAX) {
             complaint.add("", quotas.size() + " quotas", FEW);
             return;
         }
@@ -89,7 +89,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
                 complaint.add("", found, "at most " + LimitsConfig.LONGEST_KEY + " bytes");
             } else if (!seen.add(prefix)) {
                 complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "one per prefix");
-            } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MOST_BYTES)) {
+            } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MAX_BYTES)) {
                 String range = quota.isPercent() ? "a percentage between 0% and 100%" : "a size between 0 and 1024TiB";
                 complaint.add("", invalidLimit(limit(quota), prefix), range);
             }
@@ -118,12 +118,12 @@ final class QuotasType extends ConfigType<List<Quota>> {
 
     @Override
     String range() {
-        return "at most " + MOST + " prefixes, each with a size or a percentage";
+        return "at most " + MAX + " prefixes, each with a size or a percentage";
     }
 
     @Override
     String expected() {
-        return "an object like {\"cache/\": \"40%\", \"logs/\": \"2GiB\"}, with at most " + MOST + " prefixes";
+        return "an object like {\"cache/\": \"40%\", \"logs/\": \"2GiB\"}, with at most " + MAX + " prefixes";
     }
 
     @Override
@@ -132,6 +132,6 @@ final class QuotasType extends ConfigType<List<Quota>> {
                 .put("type", JsonArray.of("integer", "string"))
                 .put("minimum", 0)
                 .put("pattern", "^" + LIMIT.pattern() + "$");
-        return new JsonObject().put("type", "object").put("maxProperties", MOST).put("additionalProperties", limit);
+        return new JsonObject().put("type", "object").put("maxProperties", MAX).put("additionalProperties", limit);
     }
 }

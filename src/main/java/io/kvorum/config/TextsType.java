@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Several strings of one kind: an array in the file, elsewhere with commas between them. */
 final class TextsType extends ConfigType<List<String>> {
-    private static final int MOST = 100;
+    private static final int MAX = 100;
 
     private final TextType item;
 
@@ -48,8 +48,8 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     void check(List<String> value, Complaint complaint) {
-        if (value.size() > MOST) {
-            complaint.add("", value.size() + " strings", "an array of at most " + MOST + " strings");
+        if (value.size() > MAX) {
+            complaint.add("", value.size() + " strings", "an array of at most " + MAX + " strings");
             return;
         }
         for (int i = 0; i < value.size(); i++) {
@@ -69,16 +69,16 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     String range() {
-        return "up to " + MOST + " entries, each " + item.range();
+        return "up to " + MAX + " entries, each " + item.range();
     }
 
     @Override
     String expected() {
-        return "an array of at most " + MOST + " strings, each " + item.range();
+        return "an array of at most " + MAX + " strings, each " + item.range();
     }
 
     @Override
     JsonObject schema() {
-        return new JsonObject().put("type", "array").put("maxItems", MOST).put("items", item.schema());
+        return new JsonObject().put("type", "array").put("maxItems", MAX).put("items", item.schema());
     }
 }

@@ -11,19 +11,19 @@ import java.util.function.Supplier;
 
 /** Bounds what clients have under way: requests and the memory of bodies for the whole node, large writes for each event loop. */
 public final class Admission {
-    private final int mostRequests;
+    private final int maxRequests;
     private final AtomicInteger requests;
     private final BodyMemory bodies;
     /** Null when large writes pass at once. */
     private final LargeWriteLimiter large;
 
     /** @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present */
-    public Admission(int mostRequests, LongSupplier bodyBytes) {
-        this(mostRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
+    public Admission(int maxRequests, LongSupplier bodyBytes) {
+        this(maxRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
     }
 
-    private Admission(int mostRequests, AtomicInteger requests, BodyMemory bodies, LargeWriteLimiter large) {
-        this.mostRequests = mostRequests;
+    private Admission(int maxRequests, AtomicInteger requests, BodyMemory bodies, LargeWriteLimiter large) {
+        this.maxRequests = maxRequests;
         this.requests = requests;
         this.bodies = bodies;
         this.large = large;
@@ -31,7 +31,7 @@ public final class Admission {
 
     /** For one event loop: counts together with this one, and lets the loop's large writes take turns. */
     public Admission onLoop(Scheduler loop) {
-        return new Admission(mostRequests, requests, bodies, new LargeWriteLimiter(loop));
+        return new Admission(maxRequests, requests, bodies, new LargeWriteLimiter(loop));
     }
 
     public BodyMemory bodies() {
@@ -48,19 +48,19 @@ public final class Admission {
         if (!tryAdmit()) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "Too many requests in progress (the limit is " + mostRequests
+                    "Too many requests in progress (the limit is " + maxRequests
                             + "). Reduce concurrency, or increase limits.inFlightRequests",
-                    Map.of("limit", mostRequests));
+                    Map.of("limit", maxRequests));
         }
     }
 
     /** Counts a further item of a batch, if there is room. Half of the places are left to single requests. */
     boolean tryAdmitItem() {
-        return requests() < mostRequests / 2 && tryAdmit();
+        return requests() < maxRequests / 2 && tryAdmit();
     }
 
     private boolean tryAdmit() {
-        if (requests.incrementAndGet() <= mostRequests) {
+        if (requests.incrementAndGet() <= maxRequests) {
             return true;
         }
         release();

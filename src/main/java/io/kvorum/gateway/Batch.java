@@ -24,9 +24,9 @@ import java.util.function.Function;
  */
 public final class Batch {
     /** Items that may wait for an answer, their own or that of one before them. */
-    static final int MOST = 256;
+    static final int MAX = 256;
     /** What their values and answers may take together; one alone may take more. */
-    private static final long MOST_BYTES = 4L << 20;
+    private static final long MAX_BYTES = 4L << 20;
 
     /** How soon large answers are forgotten, in answers. */
     private static final int FADING = 8;
@@ -128,7 +128,7 @@ public final class Batch {
         taking = true;
         try {
             for (int taken = 0; hasRoom(); taken++) {
-                if (taken == MOST) {
+                if (taken == MAX) {
                     // Bad items are answered at once and leave their room to the next; there may be very many.
                     scheduler.soon(this::advance);
                     return;
@@ -151,8 +151,8 @@ public final class Batch {
 
     private boolean hasRoom() {
         return !stopped
-                && places.size() < MOST
-                && (places.isEmpty() || bytes + expected < MOST_BYTES)
+                && places.size() < MAX
+                && (places.isEmpty() || bytes + expected < MAX_BYTES)
                 && transport.hasRoom();
     }
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * page at a time.
  */
 public final class ListWalk {
-    private static final int MOST_COUNTED = 10_000;
+    private static final int MAX_COUNTED = 10_000;
 
     private final NodeBus bus;
     private final Clock clock;
@@ -128,7 +128,7 @@ public final class ListWalk {
     }
 
     private void countOn(long before, Runnable counting, Promise<Long> counted) {
-        next(MOST_COUNTED)
+        next(MAX_COUNTED)
                 .onSuccess(page -> {
                     if (page == null) {
                         counted.complete(before);

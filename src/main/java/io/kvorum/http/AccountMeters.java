@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Counts by account. No label comes from a client, and their number is bounded. Used on one event loop. */
 final class AccountMeters {
-    static final int MOST_ACCOUNTS = 100;
+    static final int MAX_ACCOUNTS = 100;
 
     private final MeterRegistry registry;
     private final String name;
@@ -49,7 +49,7 @@ final class AccountMeters {
         Counter known = counters.get(account);
         return known != null
                 ? known
-                : counters.computeIfAbsent(counters.size() < MOST_ACCOUNTS ? account : "(other)", this::register);
+                : counters.computeIfAbsent(counters.size() < MAX_ACCOUNTS ? account : "(other)", this::register);
     }
 
     private Counter register(String account) {

@@ -492,7 +492,7 @@ final class ServerExchange implements Exchange {
     /** Whether it failed because its client gave it less time than anybody can promise to need. */
     private static boolean hadNoTime(int status, long timeoutMillis, long tookNanos) {
         boolean late = status == UNAVAILABLE || status == UNKNOWN;
-        boolean hurried = timeoutMillis < Coordinator.LEAST_MILLIS;
+        boolean hurried = timeoutMillis < Coordinator.MIN_MILLIS;
         return late && hurried && TimeUnit.NANOSECONDS.toMillis(tookNanos) >= timeoutMillis;
     }
 

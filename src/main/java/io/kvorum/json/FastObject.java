@@ -15,7 +15,7 @@ final class FastObject {
     private static final int END = -1;
 
     /** Any number of so many digits fits into a {@code long}. */
-    private static final int MOST_DIGITS = 18;
+    private static final int MAX_DIGITS = 18;
 
     private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
@@ -123,6 +123,6 @@ final class FastObject {
         while (at < json.length && json[at] >= '0' && json[at] <= '9') {
             number = 10 * number + (json[at++] - '0');
         }
-        return at > from && at - from <= MOST_DIGITS ? number : null;
+        return at > from && at - from <= MAX_DIGITS ? number : null;
     }
 }

@@ -21,10 +21,10 @@ public final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
 
     /** With fewer, a hop between threads costs more than another loop adds. */
-    private static final int LEAST_FRONT_LOOPS = 2;
+    private static final int MIN_FRONT_LOOPS = 2;
 
     /** Beyond this the home loop is the limit. */
-    private static final int MOST_FRONT_LOOPS = 8;
+    private static final int MAX_FRONT_LOOPS = 8;
 
     /** Each loop keeps buffers off the heap. A small container on a large host has no room for those of eight. */
     private static final long HEAP_BYTES_PER_FRONT_LOOP = 256L << 20;
@@ -53,8 +53,8 @@ public final class EventLoops {
 
     /** For a node that has a process of its own. Half of the processors are left to the kernel, the disk, the log and the collector. */
     public static int suitedTo(int processors, long heapBytes) {
-        int fronts = (int) Math.min(Math.min(MOST_FRONT_LOOPS, processors / 2), heapBytes / HEAP_BYTES_PER_FRONT_LOOP);
-        return fronts < LEAST_FRONT_LOOPS ? 1 : 1 + fronts;
+        int fronts = (int) Math.min(Math.min(MAX_FRONT_LOOPS, processors / 2), heapBytes / HEAP_BYTES_PER_FRONT_LOOP);
+        return fronts < MIN_FRONT_LOOPS ? 1 : 1 + fronts;
     }
 
     int count() {

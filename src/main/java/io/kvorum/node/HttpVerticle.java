@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Owns the HTTP server of one loop, if the node is to have any. */
 final class HttpVerticle extends VerticleBase {
-    private static final int MOST_FAREWELLS = 8;
+    private static final int MAX_FAREWELLS = 8;
 
     private final int loop;
     private final Future<SocketAddress> address;
@@ -163,7 +163,7 @@ final class HttpVerticle extends VerticleBase {
         if (server == null) {
             return Future.succeededFuture();
         }
-        Future<?> told = api.isBusy() ? farewell(MOST_FAREWELLS) : Future.succeededFuture();
+        Future<?> told = api.isBusy() ? farewell(MAX_FAREWELLS) : Future.succeededFuture();
         return Future.join(told, api.endFollowers())
                 .compose(now -> server.shutdown(config.quorum().maxTimeoutMs(), TimeUnit.MILLISECONDS))
                 .onComplete(closed -> api.close());

@@ -55,7 +55,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
     /** For so many exchanges of member lists with other nodes an answer waits. */
-    private static final int MOST_TURNS = 4;
+    private static final int MAX_TURNS = 4;
 
     private final PeerSettings settings;
     private final PeerHttp http;
@@ -392,7 +392,7 @@ public final class Peers implements TopologyListener, Repair.Nodes {
         if (!isLearning() && tellsOf(membership.topology(), response)) {
             return exchange;
         }
-        return learnInTurn(address, response, MOST_TURNS);
+        return learnInTurn(address, response, MAX_TURNS);
     }
 
     /** Exchanges go one at a time. One with somebody else may come first again and again, and not tell what this answer does. */

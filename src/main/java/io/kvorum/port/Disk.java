@@ -51,7 +51,7 @@ public interface Disk {
     /** A file open for writing. Used by one thread at a time. */
     interface DiskFile extends AutoCloseable {
         /** Bytes of the longest {@link #overwrite}. */
-        int MOST_OVERWRITTEN = 64 * 1024;
+        int MAX_OVERWRITTEN = 64 * 1024;
 
         /** Current length in bytes. */
         long size() throws IOException;
@@ -82,7 +82,7 @@ public interface Disk {
          * nothing may be asked of the file but, by the thread that writes it, to become longer or shorter behind these bytes and to
          * be on disk. What a crash leaves meanwhile is as after {@link #write}.
          *
-         * @param bytes at most {@link #MOST_OVERWRITTEN}; not to be changed until it is over
+         * @param bytes at most {@link #MAX_OVERWRITTEN}; not to be changed until it is over
          */
         default void overwrite(long offset, byte[] bytes, Overwriting over) {
             throw new UnsupportedOperationException("This disk does not support overwriting files");

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     private static final Backoff BACKOFF =
             new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
-    private static final int MOST_ATTEMPTS = 50;
+    private static final int MAX_ATTEMPTS = 50;
 
     private final Vertx vertx;
     private final KvClient client;
@@ -188,7 +188,7 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     private Future<Value> whileOvertaken(int number, Supplier<Future<Value>> attempt) {
         return attempt.get()
-                .recover(failure -> failure instanceof ConditionFailedException && number < MOST_ATTEMPTS
+                .recover(failure -> failure instanceof ConditionFailedException && number < MAX_ATTEMPTS
                         ? vertx.timer(BACKOFF.delayMillis(number))
                                 .compose(rested -> whileOvertaken(number + 1, attempt))
                         : Future.failedFuture(failure));

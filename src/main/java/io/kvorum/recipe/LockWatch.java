@@ -49,11 +49,11 @@ final class LockWatch {
     /** A random time until the next question of one who relies on this watch. */
     long trustMillis() {
         long millis = new Backoff(LONGEST_TRUST_MILLIS, LONGEST_TRUST_MILLIS, loop.entropy()).delayMillis(1);
-        return Math.max(millis, leastPollMillis());
+        return Math.max(millis, minPollMillis());
     }
 
     /** A random least time between two polls of this lock, which grows with the number of locks that the client waits for. */
-    long leastPollMillis() {
+    long minPollMillis() {
         return (long) ((0.5 + loop.entropy().nextDouble()) * MILLIS_BETWEEN_POLLS * locksOfClient.getAsInt());
     }
 

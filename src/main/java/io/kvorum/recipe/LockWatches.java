@@ -9,7 +9,7 @@ import java.util.Map;
  * locks, which tells much that nobody waits for and needs the right to read them all. Used on the loop.
  */
 final class LockWatches {
-    static final int MOST_OWN_WATCHES = 16;
+    static final int MAX_OWN_WATCHES = 16;
 
     private final Loop loop;
     private final Runnable whenUnused;
@@ -32,7 +32,7 @@ final class LockWatches {
 
     private LockWatch open(String name) {
         String key = LockKey.PREFIX + name;
-        boolean own = ownWatches < MOST_OWN_WATCHES;
+        boolean own = ownWatches < MAX_OWN_WATCHES;
         ownWatches += own ? 1 : 0;
         return new LockWatch(
                 loop, key, own ? new HeldKeys(loop, WatchOptions.ofKey(key)) : allLocks, byName::size, () -> {

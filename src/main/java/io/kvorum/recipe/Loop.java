@@ -15,8 +15,8 @@ record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) 
     static final long LONGEST_BACKOFF_MILLIS = 500;
 
     /** Waits for a random time that grows with the number of the attempt, so that rivals get out of step. */
-    Scheduler.Cancellable afterAttempt(int number, long mostMillis, Runnable next) {
-        return scheduler.after(Math.min(backoffMillis(number), mostMillis), next);
+    Scheduler.Cancellable afterAttempt(int number, long maxMillis, Runnable next) {
+        return scheduler.after(Math.min(backoffMillis(number), maxMillis), next);
     }
 
     long backoffMillis(int attempt) {

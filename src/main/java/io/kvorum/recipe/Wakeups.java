@@ -48,7 +48,7 @@ final class Wakeups {
         return switch (shown) {
             case HELD -> watch.trustMillis();
             case FREE -> watch.contention().drawMillis();
-            case UNKNOWN -> watch.leastPollMillis();
+            case UNKNOWN -> watch.minPollMillis();
         };
     }
 
@@ -77,7 +77,7 @@ final class Wakeups {
         } else if (shown == State.UNKNOWN) {
             racing = false;
             long spreadMillis = (long) (loop.entropy().nextDouble() * Loop.LONGEST_BACKOFF_MILLIS);
-            askIn.accept(Math.max(spreadMillis, watch.leastPollMillis()));
+            askIn.accept(Math.max(spreadMillis, watch.minPollMillis()));
         } else if (before != State.HELD) {
             if (racing && freeMillis() < hesitationMillis) {
                 racing = false;

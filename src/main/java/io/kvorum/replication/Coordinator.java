@@ -21,7 +21,7 @@ public final class Coordinator {
      * Less time is too little to tell anything: a disk or a processor that is well may need as long for once. When such a deadline
      * passes, that is the client's doing.
      */
-    public static final long LEAST_MILLIS = 100;
+    public static final long MIN_MILLIS = 100;
 
     private final ReplicationPorts ports;
     private final ReadPath reads;
@@ -100,7 +100,7 @@ public final class Coordinator {
     }
 
     private <T> Future<T> ended(Kind kind, long deadlineNanos, Waits waits, Supplier<Future<T>> work) {
-        boolean hurried = ports.millisUntil(deadlineNanos) < LEAST_MILLIS;
+        boolean hurried = ports.millisUntil(deadlineNanos) < MIN_MILLIS;
         return guarded(work).onComplete(done -> {
             waits.end();
             boolean tooShort = done.failed() && hurried && ports.millisUntil(deadlineNanos) == 0;

@@ -19,7 +19,7 @@ final class HedgeDelay {
     /** A second call costs something too, so a replica gets some time on top of what is usual. */
     private static final int GENEROSITY = 2;
 
-    private static final long LEAST_MILLIS = 5;
+    private static final long MIN_MILLIS = 5;
     /** Late so many times in a row makes slow: once may have been a pause of a collector. */
     private static final int SLOW_AFTER = 3;
 
@@ -32,16 +32,16 @@ final class HedgeDelay {
     private static final int FIRST_STEP = Float.floatToIntBits(1 << 17) >>> STEP_SHIFT;
     private static final int STEPS = 25 * 16;
 
-    private final long mostMillis;
+    private final long maxMillis;
     private final short[] recentSteps = new short[REMEMBERED];
     private final short[] counts = new short[STEPS];
     private final Map<String, Integer> lateInARow = new HashMap<>();
     private long answers;
     private long patienceMillis = Long.MAX_VALUE;
 
-    /** @param mostMillis the most patience there ever is, once something is known */
-    HedgeDelay(long mostMillis) {
-        this.mostMillis = Math.max(LEAST_MILLIS, mostMillis);
+    /** @param maxMillis the most patience there ever is, once something is known */
+    HedgeDelay(long maxMillis) {
+        this.maxMillis = Math.max(MIN_MILLIS, maxMillis);
     }
 
     /** How long to wait for answers before another replica is asked, in milliseconds; for ever before anything is known. */
@@ -91,7 +91,7 @@ final class HedgeDelay {
         // What begins the next step is longer than all in this one.
         long usual = (long) Float.intBitsToFloat((FIRST_STEP + step + 1) << STEP_SHIFT);
         long millis = TimeUnit.NANOSECONDS.toMillis(GENEROSITY * usual) + 1;
-        patienceMillis = Math.max(LEAST_MILLIS, Math.min(mostMillis, millis));
+        patienceMillis = Math.max(MIN_MILLIS, Math.min(maxMillis, millis));
     }
 
     /** A replica has not answered in the time that is usual. */

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class KeyProbe {
     private static final int FIRST_KEYS = 4;
     /** Each of them may need a read, and these run together. */
-    private static final int MOST_KEYS = 256;
+    private static final int MAX_KEYS = 256;
 
     private final Supplier<Layout> layout;
     private final BiFunction<KeysRequest, Layout, Future<ListTally.Part>> members;
@@ -55,7 +55,7 @@ final class KeyProbe {
 
     private void ask(String prefix, String after, int keys, Promise<Boolean> found) {
         Layout asOf = layout.get();
-        members.apply(new KeysRequest(prefix, after, keys, ListCoordination.MOST_BYTES), asOf)
+        members.apply(new KeysRequest(prefix, after, keys, ListCoordination.MAX_BYTES), asOf)
                 .compose(part -> anyIn(part).onSuccess(hasKey -> {
                     if (layout.get().ring() != asOf.ring()) {
                         // The answers may speak of replicas that are none any more.
@@ -63,7 +63,7 @@ final class KeyProbe {
                     } else if (hasKey || part.upTo() == null) {
                         found.complete(hasKey);
                     } else {
-                        ask(prefix, part.upTo(), Math.min(MOST_KEYS, 2 * keys), found);
+                        ask(prefix, part.upTo(), Math.min(MAX_KEYS, 2 * keys), found);
                     }
                 }))
                 .onFailure(found::fail);

@@ -37,9 +37,9 @@ import java.util.function.ToIntFunction;
  */
 final class ListCoordination {
     /** What the keys and values of a page take together; one entry may take more. */
-    static final int MOST_BYTES = 1 << 20;
+    static final int MAX_BYTES = 1 << 20;
 
-    private static final int MOST_KEYS = 10_000;
+    private static final int MAX_KEYS = 10_000;
     /** What a key takes on its way, beside its text. */
     private static final long ENTRY_BYTES = 64;
 
@@ -84,7 +84,7 @@ final class ListCoordination {
         this.ports = ports;
         this.cluster = cluster;
         this.shared = shared;
-        this.limit = Math.min(request.limit(), MOST_KEYS);
+        this.limit = Math.min(request.limit(), MAX_KEYS);
         this.after = request.after();
         this.probe = new KeyProbe(cluster.layout(), this::ask, this::readByQuorum);
     }
@@ -97,7 +97,7 @@ final class ListCoordination {
     }
 
     Future<ListAnswer> start() {
-        long most = request.values() ? MOST_BYTES : Math.min(MOST_BYTES, 4 * ENTRY_BYTES * limit);
+        long most = request.values() ? MAX_BYTES : Math.min(MAX_BYTES, 4 * ENTRY_BYTES * limit);
         return shared.turns().take(most, request.deadlineNanos(), () -> {
             // The members' calls end at the deadline, but what their answers tell of a later member list may still have
             // to be learnt.
@@ -118,7 +118,7 @@ final class ListCoordination {
                 request.prefix(),
                 after,
                 share(limit - entries.size(), asOf),
-                MOST_BYTES - bytes,
+                MAX_BYTES - bytes,
                 request.directory(),
                 request.values());
         ask(question, asOf)
@@ -174,7 +174,7 @@ final class ListCoordination {
     /** Gets as many entries as the page has room for. */
     private Future<Found> read(ListTally.Part part) {
         List<Future<ListEntry>> reads = new ArrayList<>();
-        long room = MOST_BYTES - bytes;
+        long room = MAX_BYTES - bytes;
         String last = part.upTo();
         boolean fills = false;
         List<ListCandidate> candidates = ListCandidate.of(part, request.directory());

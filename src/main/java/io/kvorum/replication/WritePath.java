@@ -76,13 +76,13 @@ final class WritePath {
             return admit(request);
         }
         // The write would take a timestamp from the future, and pull the hybrid clocks of all replicas along.
-        if (aheadMillis > Math.min(Attempt.MOST_AHEAD_MILLIS, ports.millisUntil(request.deadlineNanos()))) {
+        if (aheadMillis > Math.min(Attempt.MAX_AHEAD_MILLIS, ports.millisUntil(request.deadlineNanos()))) {
             throw new KvorumException(
                     FailureCode.CLOCK_SKEW,
                     "The client's timestamp for this write is " + aheadMillis
                             + " ms ahead of the cluster's clock. Synchronize the client's clock (check NTP), or use the time in the "
                             + Attempt.TIME_HEADER + " response header",
-                    Map.of("aheadMillis", aheadMillis, "limitMillis", Attempt.MOST_AHEAD_MILLIS));
+                    Map.of("aheadMillis", aheadMillis, "limitMillis", Attempt.MAX_AHEAD_MILLIS));
         }
         Promise<Void> due = Promise.promise();
         ports.scheduler().after(aheadMillis, due::complete);

@@ -48,7 +48,7 @@ public final class AnswerJson {
     /** What answers rest on is mostly the same, and a third of an answer. */
     private static final Map<Shown, byte[]> EVIDENCE = new ConcurrentHashMap<>();
 
-    private static final int MOST_EVIDENCE = 1_000;
+    private static final int MAX_EVIDENCE = 1_000;
 
     /** @param verb what the nodes have done */
     private record Shown(QuorumResult quorumResult, String verb) {
@@ -337,7 +337,7 @@ public final class AnswerJson {
         byte[] known = EVIDENCE.get(shown);
         if (known == null) {
             known = encode(shown.quorumResult(), shown.verb());
-            if (EVIDENCE.size() < MOST_EVIDENCE) {
+            if (EVIDENCE.size() < MAX_EVIDENCE) {
                 EVIDENCE.put(shown.kept(), known);
             }
         }

@@ -20,9 +20,9 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
     /** The field of a problem document that is {@code false} when no further attempt can find out the outcome. */
     public static final String REPEATABLE = "repeatable";
     /** A node waits this long for an attempt whose time has not come yet, and refuses one that is further ahead. */
-    public static final long MOST_AHEAD_MILLIS = 1_000;
+    public static final long MAX_AHEAD_MILLIS = 1_000;
 
-    private static final int MOST_SHOWN = 120;
+    private static final int MAX_SHOWN = 120;
 
     /**
      * Null for a write without an id.
@@ -62,7 +62,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
             throw invalid("\"" + name + "\" must be " + expected + ", got "
-                    + (text.length() > MOST_SHOWN ? text.length() + " characters" : "\"" + text + "\""));
+                    + (text.length() > MAX_SHOWN ? text.length() + " characters" : "\"" + text + "\""));
         }
     }
 

@@ -21,7 +21,7 @@ public final class DetachedForm {
     public static final String JSON = "json";
 
     /** A shorter value costs less in JSON than the line costs a client's parser. */
-    public static final int LEAST_BYTES = 8 * 1024;
+    public static final int MIN_BYTES = 8 * 1024;
 
     private DetachedForm() {}
 }

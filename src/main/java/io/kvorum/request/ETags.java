@@ -21,9 +21,9 @@ public record ETags(List<String> tags) {
     public static final ETags ANY = new ETags(List.of());
 
     private static final String STAR = "*";
-    private static final int MOST_TAGS = 64;
+    private static final int MAX_TAGS = 64;
     private static final int LONGEST_TAG = 128;
-    private static final int MOST_SHOWN = 200;
+    private static final int MAX_SHOWN = 200;
 
     /** One element of a list with the commas around it. The tag is group 1 if it has quotes, else group 2. */
     private static final Pattern ELEMENT =
@@ -77,8 +77,8 @@ public record ETags(List<String> tags) {
         List<String> tags = new ArrayList<>(1);
         Matcher element = ELEMENT.matcher(text);
         do {
-            if (!element.lookingAt() || tags.size() == MOST_TAGS) {
-                throw tags.size() == MOST_TAGS ? tooMany(name) : malformed(name, text);
+            if (!element.lookingAt() || tags.size() == MAX_TAGS) {
+                throw tags.size() == MAX_TAGS ? tooMany(name) : malformed(name, text);
             }
             boolean isQuoted = element.group(1) != null;
             String tag = element.group(isQuoted ? 1 : 2);
@@ -115,14 +115,14 @@ public record ETags(List<String> tags) {
 
     private static KvorumException tooMany(String name) {
         return new KvorumException(
-                FailureCode.INVALID_REQUEST, name + " must not list more than " + MOST_TAGS + " ETags");
+                FailureCode.INVALID_REQUEST, name + " must not list more than " + MAX_TAGS + " ETags");
     }
 
     private static KvorumException malformed(String name, String text) {
-        String found = text.length() > MOST_SHOWN ? "a malformed value of " + text.length() + " characters" : text;
+        String found = text.length() > MAX_SHOWN ? "a malformed value of " + text.length() + " characters" : text;
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
-                name + " must be \"*\" or a list of 1 to " + MOST_TAGS
+                name + " must be \"*\" or a list of 1 to " + MAX_TAGS
                         + " comma-separated ETags like \"node1@36de369d631f8723:7\", got "
                         + (text.isBlank() ? "an empty value" : found));
     }

@@ -27,9 +27,9 @@ public final class CallbackPool {
     static final int THREADS = 64;
 
     /** The limit of the third rule. It leaves a child to each of its tasks. */
-    static final int MOST_WHEN_STALLED = 256;
+    static final int MAX_WHEN_STALLED = 256;
 
-    private static final int MOST_THREADS = 2 * MOST_WHEN_STALLED;
+    private static final int MAX_THREADS = 2 * MAX_WHEN_STALLED;
     private static final long STALL_MILLIS = 250;
     private static final long IDLE_SECONDS = 60;
 
@@ -143,7 +143,7 @@ public final class CallbackPool {
 
     /** The task that may begin now, or null. */
     private Task next() {
-        if (trimmed(waiting).isEmpty() || running >= MOST_THREADS) {
+        if (trimmed(waiting).isEmpty() || running >= MAX_THREADS) {
             return null;
         }
         if (running < THREADS) {
@@ -155,7 +155,7 @@ public final class CallbackPool {
                 return parent.children.getFirst();
             }
         }
-        return stalled && running < MOST_WHEN_STALLED ? waiting.getLast() : null;
+        return stalled && running < MAX_WHEN_STALLED ? waiting.getLast() : null;
     }
 
     /** Whether the caller has to start a thread, which it does outside the lock. */

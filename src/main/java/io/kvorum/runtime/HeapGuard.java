@@ -15,9 +15,9 @@ public final class HeapGuard {
     private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
     private static final long EVERY_MILLIS = 50;
     /** This part of the heap fills between two collections in any case, lest they follow each other without end. */
-    private static final int LEAST_PART = 8;
+    private static final int MIN_PART = 8;
     /** With a committed heap of more than so many times the limit, a full collection alone would exceed the limit. */
-    private static final int MOST_LIMITS = 20;
+    private static final int MAX_LIMITS = 20;
     /** As in jvm.options. */
     private static final int ADVISED_HEAP_PERCENT = 60;
 
@@ -48,7 +48,7 @@ public final class HeapGuard {
                 limitMib,
                 limitMib * ADVISED_HEAP_PERCENT / 100,
                 limitMib);
-        if (jvm.totalMemory() / MOST_LIMITS <= MachineMemory.limitBytes()) {
+        if (jvm.totalMemory() / MAX_LIMITS <= MachineMemory.limitBytes()) {
             shrinkHeap();
             HeapGuard guard = new HeapGuard(heap, () -> jvm.totalMemory() - jvm.freeMemory(), jvm::gc);
             vertx.setPeriodic(EVERY_MILLIS, tick -> guard.check());
@@ -68,7 +68,7 @@ public final class HeapGuard {
     void check() {
         if (usedBytes.getAsLong() > threshold) {
             collect.run();
-            threshold = Math.max(heapBytes, usedBytes.getAsLong() + heapBytes / LEAST_PART);
+            threshold = Math.max(heapBytes, usedBytes.getAsLong() + heapBytes / MIN_PART);
         }
     }
 }

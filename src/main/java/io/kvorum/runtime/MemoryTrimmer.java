@@ -22,7 +22,7 @@ public final class MemoryTrimmer {
     private static final int RETRY_TICKS = 30;
     private static final int USUAL_TICKS = 600;
     /** G1 returns memory in the background, so the effect of a trim shows late. */
-    private static final int LEAST_TICKS = 3;
+    private static final int MIN_TICKS = 3;
     /** Above this share of its limit a node does not wait. In 512 MiB, the whole heap and RocksDB together barely fit. */
     private static final double URGENT_SHARE = 0.85;
     /** G1 keeps a part in reserve, so about half of the maximum is then in use. */
@@ -58,7 +58,7 @@ public final class MemoryTrimmer {
         }
         ticks++;
         int due = last.failed() || last.result() ? USUAL_TICKS : RETRY_TICKS;
-        if (ticks >= due || (ticks >= LEAST_TICKS && isUrgent.getAsBoolean())) {
+        if (ticks >= due || (ticks >= MIN_TICKS && isUrgent.getAsBoolean())) {
             ticks = 0;
             last = trim.get();
         }
@@ -86,8 +86,8 @@ public final class MemoryTrimmer {
         // G1 counts whole regions.
         long live = jvm.totalMemory() - jvm.freeMemory() + 2L * HeapRegions.bytes();
         long livePercent = Math.max(1, Math.round(100 * live / (COMMITTED_SHARE * jvm.maxMemory())));
-        long leastFree = Long.parseLong(flags.getVMOption("MinHeapFreeRatio").getValue());
-        flags.setVMOption(MAX_FREE, Long.toString(Math.max(leastFree, 100 - livePercent)));
+        long minFree = Long.parseLong(flags.getVMOption("MinHeapFreeRatio").getValue());
+        flags.setVMOption(MAX_FREE, Long.toString(Math.max(minFree, 100 - livePercent)));
         boolean hasShrunk = collect();
         flags.setVMOption(MAX_FREE, usual);
         return hasShrunk;

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param isSecret whether others must not read it
  */
 public record NamedFile(String name, Path path, boolean isSecret) {
-    private static final int MOST_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     /** A file that anybody may read; a first {@code ~} is the home directory. */
     public static NamedFile open(String name, String path) {
@@ -41,9 +41,9 @@ public record NamedFile(String name, Path path, boolean isSecret) {
      */
     public String read() {
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-            if (bytes.length > MOST_BYTES) {
-                throw unusable("it is larger than " + MOST_BYTES + " bytes. Check that the path is correct");
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw unusable("it is larger than " + MAX_BYTES + " bytes. Check that the path is correct");
             }
             boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
             String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);

@@ -34,7 +34,7 @@ final class RocksOptions implements AutoCloseable {
     private static final int MANIFESTS_PER_FILE = 4;
     private static final int FLUSHES_OF_FIRST_LEVEL = 4;
     /** Every read probes the filter of each file in level 0, and every scan seeks in each. */
-    private static final int MOST_BUFFERS_OF_FIRST_LEVEL = 20;
+    private static final int MAX_BUFFERS_OF_FIRST_LEVEL = 20;
     /** A write buffer also holds a skip list and a filter, so its file is smaller. */
     private static final int FILE_PERCENT_OF_BUFFER = 83;
     /** A smaller ratio between levels rewrites less, but keeps more replaced rows: here up to a third of the last level. */
@@ -136,7 +136,7 @@ final class RocksOptions implements AutoCloseable {
      * of the two gets at most half of the room that is reserved for a compaction.
      */
     MutableColumnFamilyOptions deferCompactions() {
-        long firstLevelBytes = Math.min(compactionBytes / 2, MOST_BUFFERS_OF_FIRST_LEVEL * bufferBytes);
+        long firstLevelBytes = Math.min(compactionBytes / 2, MAX_BUFFERS_OF_FIRST_LEVEL * bufferBytes);
         level0Files = (int) (firstLevelBytes * 100 / FILE_PERCENT_OF_BUFFER / bufferBytes);
         database.setMaxBytesForLevelMultiplier(DEFERRED_LEVEL_RATIO);
         // The builder's own setter for this option always throws: it passes a double, and expects an int.

@@ -45,7 +45,7 @@ final class RocksTable implements Table {
     private static final int OPENING_BYTES = 1 << 20;
 
     /** Room for the manifest and for the padding of the log, which even an empty table needs. */
-    private static final int LEAST_WORKING_BYTES = 2 << 20;
+    private static final int MIN_WORKING_BYTES = 2 << 20;
 
     /** Descriptors that must be free before the table is reopened. */
     private static final int OPENING_DESCRIPTORS = 32;
@@ -389,7 +389,7 @@ final class RocksTable implements Table {
         boolean isWorking = property("num-running-compactions") + property("num-running-flushes") > 0;
         return new TableUsage(
                 files + buffers,
-                LEAST_WORKING_BYTES + Math.min(files + buffers, most),
+                MIN_WORKING_BYTES + Math.min(files + buffers, most),
                 isWorking ? Math.max(0, RocksTables.bytes(directory) - files) : 0,
                 property("estimate-pending-compaction-bytes"),
                 buffers + property("block-cache-usage"));

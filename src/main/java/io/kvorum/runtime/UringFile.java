@@ -108,7 +108,7 @@ final class UringFile implements IoUringIoHandle {
     private void open() {
         try {
             byte[] name = path.toString().getBytes(NAMES);
-            memory = ByteBuffer.allocateDirect(Math.max(DiskFile.MOST_OVERWRITTEN, name.length + 1));
+            memory = ByteBuffer.allocateDirect(Math.max(DiskFile.MAX_OVERWRITTEN, name.length + 1));
             memory.put(name).put((byte) 0);
             submit(OPENAT, NONE, AT_FDCWD, 0, 0, O_WRONLY_CLOEXEC);
         } catch (RuntimeException | OutOfMemoryError e) {

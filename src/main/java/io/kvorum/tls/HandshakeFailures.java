@@ -8,7 +8,7 @@ import javax.net.ssl.SSLException;
 
 /** Reads the failure of a handshake, whose reason the TLS engines bury among its causes. */
 public final class HandshakeFailures {
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
     /** The alerts that end a handshake for a certificate, in the words of JDK 17, JDK 25 and BoringSSL. */
     private static final Pattern CERTIFICATE_ALERT =
             Pattern.compile("(?i)(Received fatal alert: |fatal; Alert: |_ALERT_)(\\w*certificate|unknown_ca)");
@@ -62,6 +62,6 @@ public final class HandshakeFailures {
     }
 
     private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES);
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
     }
 }

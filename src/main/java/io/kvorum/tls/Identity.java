@@ -17,8 +17,8 @@ import javax.net.ssl.KeyManagerFactory;
 
 /** A certificate with its chain, and the key that is known to belong to it. */
 public final class Identity {
-    private static final int LEAST_RSA_BITS = 2048;
-    private static final int MOST_EC_BITS = 384;
+    private static final int MIN_RSA_BITS = 2048;
+    private static final int MAX_EC_BITS = 384;
 
     private final List<X509Certificate> chain;
     private final PrivateKey key;
@@ -42,12 +42,12 @@ public final class Identity {
                 .findFirst()
                 .orElseThrow(() -> keyFile.unusable("it does not match the certificate in " + certificateFile.path()
                         + "; use the key that the certificate was issued for"));
-        if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
+        if (own.getPublicKey() instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
             throw keyFile.unusable("the RSA key has only " + rsa.getModulus().bitLength()
-                    + " bits; generate a key with at least " + LEAST_RSA_BITS + " bits");
+                    + " bits; generate a key with at least " + MIN_RSA_BITS + " bits");
         }
         if (own.getPublicKey() instanceof ECPublicKey ec
-                && ec.getParams().getOrder().bitLength() > MOST_EC_BITS) {
+                && ec.getParams().getOrder().bitLength() > MAX_EC_BITS) {
             throw keyFile.unusable("the key uses an elliptic curve that nodes and browsers do not support; use a"
                     + " P-256, P-384 or RSA key");
         }

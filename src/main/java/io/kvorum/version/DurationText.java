@@ -57,7 +57,7 @@ public final class DurationText {
             1L);
 
     private static final int MILLI_DIGITS = 6;
-    private static final BigDecimal MOST_MILLIS = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final BigDecimal MAX_MILLIS = BigDecimal.valueOf(Long.MAX_VALUE);
 
     private DurationText() {}
 
@@ -78,7 +78,7 @@ public final class DurationText {
                 ? OptionalLong.empty()
                 : OptionalLong.of(nanos.movePointLeft(MILLI_DIGITS)
                         .setScale(0, RoundingMode.CEILING)
-                        .min(MOST_MILLIS)
+                        .min(MAX_MILLIS)
                         .longValue());
     }
 

@@ -17,7 +17,7 @@ public final class FastJson {
 
     private static final int LONGEST_NUMBER = 19;
     private static final int LOGICAL_DIGITS = 5;
-    private static final int LEAST = 64;
+    private static final int MIN = 64;
 
     private byte[] bytes;
     private int at;
@@ -242,7 +242,7 @@ public final class FastJson {
     private void ensure(int more) {
         if (bytes.length - at < more) {
             // With room to spare behind a long text too, or each of its first escapes would copy the array.
-            bytes = Arrays.copyOf(bytes, Math.addExact(Math.max(2 * at, LEAST), Math.addExact(more, more / 4)));
+            bytes = Arrays.copyOf(bytes, Math.addExact(Math.max(2 * at, MIN), Math.addExact(more, more / 4)));
         }
     }
 }

@@ -20,8 +20,8 @@ import java.util.TreeMap;
  *     Latency</a>
  */
 public final class Receipts {
-    static final int MOST_CLIENTS = 256;
-    static final int MOST_BYTES = 192 * 1024;
+    static final int MAX_CLIENTS = 256;
+    static final int MAX_BYTES = 192 * 1024;
 
     /** By the hash of their names, least recently active first. */
     final Map<Long, Client> clients = new LinkedHashMap<>();
@@ -114,7 +114,7 @@ public final class Receipts {
         HybridTimestamp oldest = HybridTimestamp.ofMillis(Math.max(0, oldestMillis));
         for (Iterator<Client> all = clients.values().iterator(); all.hasNext(); ) {
             Client client = all.next();
-            if (client.latest().compareTo(oldest) < 0 || clients.size() > MOST_CLIENTS) {
+            if (client.latest().compareTo(oldest) < 0 || clients.size() > MAX_CLIENTS) {
                 horizon = horizon.max(client.latest());
                 all.remove();
             } else if (client.receipts.lowerKey(oldest) != null) {
@@ -122,7 +122,7 @@ public final class Receipts {
             }
         }
         String text = ReceiptsCodec.encode(this, next.last());
-        while (text.length() > MOST_BYTES) {
+        while (text.length() > MAX_BYTES) {
             dropOlderHalf();
             text = ReceiptsCodec.encode(this, next.last());
         }

@@ -5,13 +5,13 @@ import java.util.OptionalLong;
 /** Whole numbers in texts that others wrote. */
 public final class WholeNumber {
     /** All numbers of so many digits fit into a long. */
-    private static final int MOST_DIGITS = 18;
+    private static final int MAX_DIGITS = 18;
 
     private WholeNumber() {}
 
     /** The number, or -1 when the text is anything else than 1 to 18 decimal digits. */
     public static long parse(String text) {
-        if (text.isEmpty() || text.length() > MOST_DIGITS) {
+        if (text.isEmpty() || text.length() > MAX_DIGITS) {
             return -1;
         }
         long number = 0;

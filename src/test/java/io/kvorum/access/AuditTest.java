@@ -27,9 +27,9 @@ class AuditTest {
         Audit audit = new Audit(clock);
         try (LoggedLines trail = LoggedLines.of(Audit.LOGGER)) {
             IntStream.range(0, 500).forEach(again -> audit.refused("loud"));
-            assertThat(trail.all()).hasSize(Audit.MOST_OF_A_SOURCE);
+            assertThat(trail.all()).hasSize(Audit.MAX_OF_A_SOURCE);
             IntStream.range(0, 500).forEach(source -> audit.refused("one of " + source));
-            assertThat(trail.all()).hasSize(Audit.MOST_REFUSALS);
+            assertThat(trail.all()).hasSize(Audit.MAX_REFUSALS);
 
             clock.advanceMillis(60_000);
             audit.refused("loud");

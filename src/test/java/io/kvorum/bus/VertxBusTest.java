@@ -126,7 +126,7 @@ class VertxBusTest {
         AtomicInteger heard = new AtomicInteger();
         bus.serve("count", question -> Future.succeededFuture(new Message(String.valueOf(heard.getAndIncrement()))));
 
-        List<Future<Message>> asked = askAtOnce(VertxBus.MOST_GATHERED + 1, i -> bus.ask("count", MESSAGE, LONG));
+        List<Future<Message>> asked = askAtOnce(VertxBus.MAX_GATHERED + 1, i -> bus.ask("count", MESSAGE, LONG));
 
         for (int i = 0; i < asked.size(); i++) {
             assertThat(await(asked.get(i)).text()).isEqualTo(String.valueOf(i));

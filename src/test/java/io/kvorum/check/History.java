@@ -21,7 +21,7 @@ public final class History {
     /** Replicas that hold what a read with blocking repair has shown; 0 when reads do not wait for that. */
     private final int repairedTo;
     /** Replicas that a read may have missed though all answered: it asks one after the other, and members may change. */
-    private int leastMissed = 1;
+    private int minMissed = 1;
 
     /** What values that end go by. */
     private Ends ends = new Ends(0, 0, () -> 0);
@@ -46,7 +46,7 @@ public final class History {
 
     /** Members never change, so a read that all replicas answered knows what any of them took. */
     public synchronized History ofFixedMembers() {
-        leastMissed = 0;
+        minMissed = 0;
         return this;
     }
 
@@ -157,7 +157,7 @@ public final class History {
                 answers++;
                 judge(() -> history.checkValues(seen));
                 if (strict) {
-                    judge(() -> history.checkKnows(seen, acknowledgedBefore, Math.max(leastMissed, missedBy), false));
+                    judge(() -> history.checkKnows(seen, acknowledgedBefore, Math.max(minMissed, missedBy), false));
                 }
                 // A read that need not meet those replicas brings its value to none either.
                 if (strict && repairedTo > missedBy) {

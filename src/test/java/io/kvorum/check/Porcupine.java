@@ -39,21 +39,20 @@ public final class Porcupine {
         for (int i = 0; i < verdicts.size(); i++) {
             Register register = registers.get(i);
             String verdict = verdicts.get(i).startsWith("Illegal")
-                    ? verdicts(List.of(register), Register.MOST_EARLIER_ATTEMPTS)
-                            .get(0)
+                    ? verdicts(List.of(register), Register.MAX_EARLIER_ATTEMPTS).get(0)
                     : verdicts.get(i);
             if (!verdict.equals("Ok")) {
                 throw new Violation(
                         Promise.LINEARIZABLE,
                         "Porcupine says of " + register.key() + ": " + verdict
-                                + numbered(register.toJson(Register.MOST_EARLIER_ATTEMPTS)));
+                                + numbered(register.toJson(Register.MAX_EARLIER_ATTEMPTS)));
             }
         }
     }
 
-    private static List<String> verdicts(List<Register> registers, int mostEarlierAttempts) {
+    private static List<String> verdicts(List<Register> registers, int maxEarlierAttempts) {
         List<String> verdicts = verdicts(registers.stream()
-                .map(register -> register.toJson(mostEarlierAttempts))
+                .map(register -> register.toJson(maxEarlierAttempts))
                 .toList());
         assertThat(verdicts).as("one verdict for each history").hasSameSizeAs(registers);
         return verdicts;

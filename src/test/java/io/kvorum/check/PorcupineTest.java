@@ -203,7 +203,7 @@ class PorcupineTest {
 
     @Test
     void read_is_stale_in_the_longest_history_half_of_whose_outcomes_are_unknown() {
-        for (int i = 1; i < Register.MOST_CALLS; i++) {
+        for (int i = 1; i < Register.MAX_CALLS; i++) {
             call(Asked.put("v" + i), i % 2 == 0 ? Told.UNKNOWN : written("V" + i));
         }
         assertWrong(Asked.READ, shown("v97"));

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 /** The history of one key that has to be linearizable. A call is noted before it is sent, its answer after it came. Thread-safe. */
 public final class Register {
-    static final int MOST_CALLS = 100;
+    static final int MAX_CALLS = 100;
     /** A client makes five attempts. */
-    static final int MOST_EARLIER_ATTEMPTS = 4;
+    static final int MAX_EARLIER_ATTEMPTS = 4;
     /** Less than a window, because a clock can jump ahead. */
     private static final long SOONEST_REPEAT_NANOS = 50_000_000;
 
@@ -64,10 +64,10 @@ public final class Register {
         }
 
         /** The call, and the earlier attempts that it lasted long enough to have had. */
-        private Stream<JsonObject> attempts(int mostEarlier) {
+        private Stream<JsonObject> attempts(int maxEarlier) {
             long earlier = mayApplyAgain && ended > began ? (ended - began) / SOONEST_REPEAT_NANOS : 0;
             return Stream.concat(
-                    Stream.of(toJson()), Stream.generate(this::earlierAttempt).limit(Math.min(earlier, mostEarlier)));
+                    Stream.of(toJson()), Stream.generate(this::earlierAttempt).limit(Math.min(earlier, maxEarlier)));
         }
 
         private JsonObject earlierAttempt() {
@@ -171,10 +171,10 @@ public final class Register {
     }
 
     /** The calls as the checker reads them. A read that is still under way tells nothing. */
-    synchronized List<JsonObject> toJson(int mostEarlierAttempts) {
+    synchronized List<JsonObject> toJson(int maxEarlierAttempts) {
         return calls.stream()
                 .filter(call -> !call.asked.isRead() || call.told.isDefinite())
-                .flatMap(call -> call.attempts(mostEarlierAttempts))
+                .flatMap(call -> call.attempts(maxEarlierAttempts))
                 .toList();
     }
 

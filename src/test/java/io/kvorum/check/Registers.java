@@ -23,13 +23,13 @@ public final class Registers {
     private static final String UNKNOWN = "linearizable calls of unknown outcome";
     private static final int FEWEST_DEFINITE = 10;
     private static final int HOT_KEYS = 3;
-    private static final int MOST_UNDER_WAY = 5;
+    private static final int MAX_UNDER_WAY = 5;
     /** After so many more draws on average, a key that has its definite answers makes room for a new one. */
     private static final int STAY = 2;
     /** The same for one of the hot keys, so that some histories become as long as they may. */
     private static final int LONG_STAY = 20;
     /** Leaves room for a read after the faults. */
-    private static final int MOST_DRAWN = Register.MOST_CALLS - 1;
+    private static final int MAX_DRAWN = Register.MAX_CALLS - 1;
 
     private final LongSupplier nanos;
     private final long slackMillis;
@@ -57,7 +57,7 @@ public final class Registers {
         int place = random.nextInt(HOT_KEYS);
         Register last = hot[place];
         if (last == null
-                || last.size() >= MOST_DRAWN
+                || last.size() >= MAX_DRAWN
                 || (isTelling(last) && random.nextInt(place == 0 ? LONG_STAY : STAY) == 0)) {
             hot[place] = new Register(PREFIX + all.size(), nanos, slackMillis);
             all.add(hot[place]);
@@ -67,7 +67,7 @@ public final class Registers {
 
     /** Begins any call; null when the key has enough of them, under way or in all. */
     public synchronized Register.Call begin(Register register, Random random) {
-        boolean full = register.size() >= MOST_DRAWN || register.underWay() >= MOST_UNDER_WAY;
+        boolean full = register.size() >= MAX_DRAWN || register.underWay() >= MAX_UNDER_WAY;
         return full ? null : register.begin(draw(register, random));
     }
 

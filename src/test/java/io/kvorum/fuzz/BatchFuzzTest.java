@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Batches that nodes send each other, one item a line, and their results. */
 class BatchFuzzTest {
-    private static final int MOST = 4;
+    private static final int MAX = 4;
 
     private static final int LONGEST = 1 << 20;
 
@@ -80,7 +80,7 @@ class BatchFuzzTest {
         @Override
         public byte[] input(Dice dice) {
             List<byte[]> lines = new ArrayList<>();
-            for (int i = dice.length(MOST + 1); i > 0; i--) {
+            for (int i = dice.length(MAX + 1); i > 0; i--) {
                 boolean changed = dice.oneIn(2);
                 lines.add(
                         !changed
@@ -163,13 +163,13 @@ class BatchFuzzTest {
 
         @Override
         public Batch parse(byte[] body) {
-            return ReplicateCodec.decodeRequest(body, MOST, Bodies.RULES);
+            return ReplicateCodec.decodeRequest(body, MAX, Bodies.RULES);
         }
 
         @Override
         public void accepted(byte[] body, Batch batch) {
             List<byte[]> lines = written(body);
-            Verify.that(lines.size() <= MOST, "it has too many lines");
+            Verify.that(lines.size() <= MAX, "it has too many lines");
             List<KvorumException> results =
                     batch.results(Collections.nCopies(batch.good().size(), merged));
             Verify.equal(results.size(), lines.size());
@@ -190,7 +190,7 @@ class BatchFuzzTest {
 
         @Override
         public void refused(byte[] body, Exception refusal) {
-            Verify.that(written(body).size() > MOST, "it has no more lines than it may");
+            Verify.that(written(body).size() > MAX, "it has no more lines than it may");
         }
 
         private static List<byte[]> written(byte[] body) {
@@ -216,7 +216,7 @@ class BatchFuzzTest {
 
         @Override
         public List<Wanted> parse(byte[] body) {
-            return FetchCodec.decodeRequest(body, MOST, Bodies.RULES);
+            return FetchCodec.decodeRequest(body, MAX, Bodies.RULES);
         }
 
         @Override
@@ -244,7 +244,7 @@ class BatchFuzzTest {
                 }
                 wanted.add(one);
             }
-            return wanted.size() > MOST ? null : wanted;
+            return wanted.size() > MAX ? null : wanted;
         }
 
         private static Wanted wanted(JsonNode value, String line) {
@@ -362,7 +362,7 @@ class BatchFuzzTest {
         }
 
         private static int expected(byte[] body) {
-            return body.length % (MOST + 1);
+            return body.length % (MAX + 1);
         }
 
         @Override
@@ -396,14 +396,14 @@ class BatchFuzzTest {
 
         FetchResults(List<byte[]> records) {
             super(corpus(records));
-            keys = records.subList(0, MOST).stream()
+            keys = records.subList(0, MAX).stream()
                     .map(line -> record(line).key())
                     .toList();
             held = Map.of(keys.get(0), new Held(record(records.get(0)), new RecordDigest(1, -1)));
         }
 
         private static List<byte[]> corpus(List<byte[]> records) {
-            List<byte[]> corpus = new ArrayList<>(records.subList(0, MOST));
+            List<byte[]> corpus = new ArrayList<>(records.subList(0, MAX));
             corpus.addAll(Nasty.utf8(
                     "{\"same\":true}",
                     "null",
@@ -413,7 +413,7 @@ class BatchFuzzTest {
         }
 
         private List<String> expected(byte[] body) {
-            return keys.subList(0, body.length % (MOST + 1));
+            return keys.subList(0, body.length % (MAX + 1));
         }
 
         @Override

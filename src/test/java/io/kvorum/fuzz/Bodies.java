@@ -22,7 +22,7 @@ import java.util.Random;
 final class Bodies {
     static final RequestRules RULES = ConfiguredRules.of(KvorumConfig.defaults());
 
-    private static final int MOST_BYTES = KvorumConfig.defaults().limits().valueBytes();
+    private static final int MAX_BYTES = KvorumConfig.defaults().limits().valueBytes();
     private static final List<String> TYPES = List.of("image/png", "text/plain; charset=utf-8", "a/b;c=\"d\\\"e\"");
 
     private Bodies() {}
@@ -64,7 +64,7 @@ final class Bodies {
         }
         if (object.path("value").isBinary()) {
             byte[] document = ((BinaryNode) object.get("value")).binaryValue();
-            return type != null || document.length > MOST_BYTES ? null : new Value(document, null, true);
+            return type != null || document.length > MAX_BYTES ? null : new Value(document, null, true);
         }
         if (object.has("value")) {
             String text = JsonOracle.text(object, "value");
@@ -78,7 +78,7 @@ final class Bodies {
     }
 
     private static Value bounded(byte[] bytes, String type) {
-        return bytes.length > MOST_BYTES ? null : new Value(bytes, type);
+        return bytes.length > MAX_BYTES ? null : new Value(bytes, type);
     }
 
     static boolean isType(String text) {

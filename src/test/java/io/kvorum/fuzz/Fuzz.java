@@ -23,12 +23,12 @@ final class Fuzz<I, O> {
     /** Inputs a parser unless said otherwise. */
     static final int DEFAULT_EXECUTIONS = 2_000;
 
-    private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", Integer.MAX_VALUE));
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", Integer.MAX_VALUE));
 
     /** Of the processor's time. A parse takes microseconds, the most expensive one a fraction of a second. */
     private static final long HANG_SECONDS = 10;
 
-    private static final int MOST_SHOWN = 1_000;
+    private static final int MAX_SHOWN = 1_000;
     private static final int MEASURED_AGAIN = 5;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -117,7 +117,7 @@ final class Fuzz<I, O> {
     }
 
     private static boolean isInTime(long start) {
-        return THREADS.getCurrentThreadCpuTime() - start < MOST_NANOS;
+        return THREADS.getCurrentThreadCpuTime() - start < MAX_NANOS;
     }
 
     private String summary(long cpuNanos) {
@@ -157,14 +157,14 @@ final class Fuzz<I, O> {
             throw wrong("it throws what it does not document, " + refusal, refusal);
         }
         long allowance = target.allowance(target.bytes(input).length);
-        if (allocated > allowance && leastAllocatedAgain(input) > allowance) {
+        if (allocated > allowance && minAllocatedAgain(input) > allowance) {
             throw wrong("it allocates " + allocated + " bytes, the bound is " + allowance, null);
         }
         judge(input, output, refusal);
     }
 
     /** What the parse costs once its classes are loaded, and no collection takes the buffers that it keeps for the next. */
-    private long leastAllocatedAgain(I input) {
+    private long minAllocatedAgain(I input) {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < MEASURED_AGAIN; i++) {
             least = Math.min(least, allocatedAgain(input));
@@ -203,8 +203,8 @@ final class Fuzz<I, O> {
 
     private AssertionError wrong(String what, Throwable cause) {
         byte[] bytes = target.bytes(current);
-        byte[] shown = bytes.length <= MOST_SHOWN ? bytes : Arrays.copyOf(bytes, MOST_SHOWN);
-        String cut = bytes.length <= MOST_SHOWN ? "" : " (the first " + MOST_SHOWN + " of " + bytes.length + " bytes)";
+        byte[] shown = bytes.length <= MAX_SHOWN ? bytes : Arrays.copyOf(bytes, MAX_SHOWN);
+        String cut = bytes.length <= MAX_SHOWN ? "" : " (the first " + MAX_SHOWN + " of " + bytes.length + " bytes)";
         return new AssertionError(
                 "Case " + progress + " of " + test + ": " + what
                         + "\n  input as Java text of its bytes" + cut + ": \"" + javaText(shown) + "\""

@@ -116,7 +116,7 @@ class SlowLogTest {
             meters.count(new Caller(Caller.Kind.TOKEN, "account" + i, Rights.ALL));
         }
 
-        assertThat(registry.getMeters()).hasSize(AccountMeters.MOST_ACCOUNTS + 2);
+        assertThat(registry.getMeters()).hasSize(AccountMeters.MAX_ACCOUNTS + 2);
         assertThat(registry.get("kvorum.account.requests")
                         .tag("account", "(jwt)")
                         .counter()

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 @Tag("mutants")
 class MutantIT {
     /** A check that needs more seeds than this to notice is none. */
-    private static final int MOST_SEEDS = 400;
+    private static final int MAX_SEEDS = 400;
     /** Only ends a mutant that hangs; how long a check takes decides nothing. */
     private static final long HANGS_MINUTES = 20;
 
@@ -129,10 +129,10 @@ class MutantIT {
             return new long[0];
         }
         return FROM != null
-                ? LongStream.range(FROM, FROM + MOST_SEEDS).toArray()
+                ? LongStream.range(FROM, FROM + MAX_SEEDS).toArray()
                 : LongStream.concat(
                                 LongStream.of(known.first()),
-                                LongStream.rangeClosed(1, MOST_SEEDS).filter(seed -> seed != known.first()))
+                                LongStream.rangeClosed(1, MAX_SEEDS).filter(seed -> seed != known.first()))
                         .toArray();
     }
 

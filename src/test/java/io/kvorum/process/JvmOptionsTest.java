@@ -86,7 +86,7 @@ class JvmOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"-Dnothing=changed, 300, 480", "-Xms600m, 600, 620"})
-    void a_heap_without_records_is_trimmed_unless_the_operator_has_sized_it(String flag, int leastMib, int mostMib)
+    void a_heap_without_records_is_trimmed_unless_the_operator_has_sized_it(String flag, int minMib, int maxMib)
             throws IOException {
         Process java = new ProcessBuilder(
                         Java.executable(),
@@ -104,7 +104,7 @@ class JvmOptionsTest {
                 .lines()
                 .toList();
 
-        assertThat(Integer.parseInt(lines.get(lines.size() - 1))).isBetween(leastMib, mostMib);
+        assertThat(Integer.parseInt(lines.get(lines.size() - 1))).isBetween(minMib, maxMib);
     }
 
     @Test

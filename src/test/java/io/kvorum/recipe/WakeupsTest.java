@@ -115,7 +115,7 @@ class WakeupsTest {
         List<Future<Lease>> waiters =
                 names.stream().map(name -> waiting.queue(name).take(PATIENT)).toList();
         time.advance(1000);
-        assertThat(cluster.streams).hasSize(LockWatches.MOST_OWN_WATCHES + 1);
+        assertThat(cluster.streams).hasSize(LockWatches.MAX_OWN_WATCHES + 1);
         holders.forEach(holder -> holder.result().release());
         time.advance(WOKEN_MILLIS);
         assertThat(waiters).allMatch(Future::succeeded);

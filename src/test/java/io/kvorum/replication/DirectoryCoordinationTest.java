@@ -158,7 +158,7 @@ class DirectoryCoordinationTest {
 
     @Test
     void a_subdirectory_in_which_the_members_stopped_looking_is_searched_to_its_end() {
-        cluster.replicas.mostPassedOver = 10;
+        cluster.replicas.maxPassedOver = 10;
         IntStream.range(0, 100).forEach(i -> cluster.delete((i % 2 == 0 ? "a/" : "b/") + i, null));
         List.of("a/z", "c").forEach(key -> cluster.put(key, null));
 
@@ -228,7 +228,7 @@ class DirectoryCoordinationTest {
 
     /** One member may be down or still receive its ranges, and all may stop looking early. */
     private static void impair(Cluster any, Random random) {
-        any.replicas.mostPassedOver = 1 + random.nextInt(random.nextBoolean() ? 3 : 100);
+        any.replicas.maxPassedOver = 1 + random.nextInt(random.nextBoolean() ? 3 : 100);
         int kind = random.nextInt(3);
         if (kind == 0) {
             any.replicas.failing.put("node2", FailureCode.UNAVAILABLE);

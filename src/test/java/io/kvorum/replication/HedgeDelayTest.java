@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class HedgeDelayTest {
-    private static final long MOST = 1_000;
+    private static final long MAX = 1_000;
 
-    private final HedgeDelay hedgeDelay = new HedgeDelay(MOST);
+    private final HedgeDelay hedgeDelay = new HedgeDelay(MAX);
 
     /** Times are remembered with four bits behind the first. */
     private static void isTwice(long millis, long patienceMillis) {
@@ -57,11 +57,11 @@ class HedgeDelayTest {
     void patience_has_its_limits() {
         answers("node2", 64, 0);
         assertThat(hedgeDelay.patienceMillis()).isEqualTo(5);
-        HedgeDelay slow = new HedgeDelay(MOST);
+        HedgeDelay slow = new HedgeDelay(MAX);
         for (int i = 0; i < 32; i++) {
             slow.answered("node2", TimeUnit.MILLISECONDS.toNanos(900));
         }
-        assertThat(slow.patienceMillis()).isEqualTo(MOST);
+        assertThat(slow.patienceMillis()).isEqualTo(MAX);
     }
 
     @Test

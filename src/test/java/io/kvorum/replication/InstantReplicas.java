@@ -48,7 +48,7 @@ public final class InstantReplicas implements Replicas {
     public final Map<String, RingMembers> among = new HashMap<>();
 
     /** A page of keys ends after so many records without a value, as that of a real node does among values that have ended. */
-    public int mostPassedOver = Integer.MAX_VALUE;
+    public int maxPassedOver = Integer.MAX_VALUE;
 
     public String refusing = "node2";
     public String refusedKey;
@@ -162,7 +162,7 @@ public final class InstantReplicas implements Replicas {
                 continue;
             }
             boolean hasValue = !record.versioned().values().isEmpty();
-            if ((hasValue && keys.size() == request.maxKeys()) || passedOver == mostPassedOver) {
+            if ((hasValue && keys.size() == request.maxKeys()) || passedOver == maxPassedOver) {
                 return new KeyPage(keys, last);
             }
             if (hasValue) {

@@ -127,7 +127,7 @@ class ListCoordinationTest {
 
     @Test
     void a_page_ends_before_it_gets_too_large_and_has_one_entry_at_least() {
-        String large = "x".repeat(ListCoordination.MOST_BYTES * 2 / 3);
+        String large = "x".repeat(ListCoordination.MAX_BYTES * 2 / 3);
         List.of("a", "b").forEach(key -> put(key, large));
         put("c", large + large);
         RequestOptions values = RequestOptions.NONE.with(RequestFields.VALUES, true);

@@ -55,7 +55,7 @@ final class SeedRun {
             long from,
             long count,
             Duration longest,
-            int mostFailures,
+            int maxFailures,
             int threads) {
         SeedRun run = new SeedRun(simulation, from);
         AtomicLong next = new AtomicLong(from);
@@ -67,7 +67,7 @@ final class SeedRun {
                 workers.add(executor.submit(() -> {
                     for (long seed = next.getAndIncrement(); seed < from + count; seed = next.getAndIncrement()) {
                         boolean late = System.nanoTime() - start > longest.toNanos();
-                        if (late || run.failed() >= mostFailures) {
+                        if (late || run.failed() >= maxFailures) {
                             return;
                         }
                         run.one(seed);

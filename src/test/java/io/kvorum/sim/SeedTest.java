@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
  */
 record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation) {
     private static final int DEFAULT_SEEDS = 2;
-    private static final int MOST_FAILURES = 5;
-    private static final int MOST_TUNINGS = 200;
+    private static final int MAX_FAILURES = 5;
+    private static final int MAX_TUNINGS = 200;
 
     /** Runs one seed, and tells the log what happens unless that is null. */
     interface Simulator {
@@ -28,7 +28,7 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
 
     /** A seed fixes the faults, but whether they strike at a rare moment depends on every call before. So tunings are searched. */
     static void requireInSomeTuning(Simulator simulation, long seed, String mustHappen) {
-        assertThat(LongStream.range(0, MOST_TUNINGS)
+        assertThat(LongStream.range(0, MAX_TUNINGS)
                         .mapToObj(tuning -> simulation.run(seed, Tuning.draw(tuning), null))
                         .anyMatch(report -> report.coverage().times(mustHappen) > 0))
                 .as("a run of seed %d with \"%s\"", seed, mustHappen)
@@ -67,7 +67,7 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
                 from,
                 seeds,
                 minutes == null ? SeedRun.UNLIMITED : Duration.ofMinutes(minutes),
-                MOST_FAILURES,
+                MAX_FAILURES,
                 Runtime.getRuntime().availableProcessors());
         System.out.println(run);
         run.failures().forEach(failure -> {

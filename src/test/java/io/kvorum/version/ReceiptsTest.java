@@ -50,8 +50,8 @@ class ReceiptsTest {
                 state = next.attachTo(WRITTEN, NOW + issued.size() - 1_500);
 
                 Receipts read = Receipts.of(state, 0);
-                assertThat(text(state).length()).isLessThanOrEqualTo(Receipts.MOST_BYTES);
-                assertThat(read.clients).hasSizeBetween(1, Receipts.MOST_CLIENTS);
+                assertThat(text(state).length()).isLessThanOrEqualTo(Receipts.MAX_BYTES);
+                assertThat(read.clients).hasSizeBetween(1, Receipts.MAX_CLIENTS);
                 issued.forEach((id, receipt) -> {
                     Receipt kept = read.get(id.clientHash(), id.birth());
                     if (kept != null || !read.mayHaveForgotten(id.clientHash(), id.birth())) {

@@ -32,12 +32,12 @@ public final class WaitOption {
 
     /** To be called before anything is changed. */
     void check() {
-        if (mostSeconds() < 1) {
+        if (maxSeconds() < 1) {
             throw new ParameterException(command.commandLine(), "--wait-seconds must be at least 1, got " + seconds);
         }
     }
 
-    private long mostSeconds() {
+    private long maxSeconds() {
         return seconds == null
                 ? DEFAULT_SECONDS
                 : DurationOption.read(command.commandLine(), "--wait-seconds", seconds, TimeUnit.SECONDS)
@@ -50,7 +50,7 @@ public final class WaitOption {
 
     /** Starts the clock. */
     Waiting begin(Console console, Session session) {
-        return new Waiting(console, session, mostSeconds());
+        return new Waiting(console, session, maxSeconds());
     }
 
     /**

@@ -17,18 +17,18 @@ final class Waiting implements AutoCloseable {
 
     private final Console console;
     private final Session session;
-    private final long mostSeconds;
+    private final long maxSeconds;
     private final Future<Void> deadline;
     private Future<Void> reminder;
 
     /** How many columns the line of progress takes on the screen. */
     private int width;
 
-    Waiting(Console console, Session session, long mostSeconds) {
+    Waiting(Console console, Session session, long maxSeconds) {
         this.console = console;
         this.session = session;
-        this.mostSeconds = mostSeconds;
-        this.deadline = session.vertx().timer(mostSeconds, TimeUnit.SECONDS);
+        this.maxSeconds = maxSeconds;
+        this.deadline = session.vertx().timer(maxSeconds, TimeUnit.SECONDS);
         this.reminder = deadline;
     }
 
@@ -57,7 +57,7 @@ final class Waiting implements AutoCloseable {
 
     /** The failure that gives the time that has passed, and then the state. */
     CliException overdue(String state) {
-        return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + mostSeconds + " s. " + state);
+        return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + maxSeconds + " s. " + state);
     }
 
     /** Tells the state if it is news or has not been told for a while, and rests. */

@@ -32,7 +32,7 @@ public final class FileReplacement implements AutoCloseable {
     public static final String PART = ".part";
 
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final int MOST_LINKS = 40;
+    private static final int MAX_LINKS = 40;
     private static final Set<PosixFilePermission> OF_GROUP =
             Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.GROUP_WRITE, PosixFilePermission.GROUP_EXECUTE);
 
@@ -82,7 +82,7 @@ public final class FileReplacement implements AutoCloseable {
     private static Path behindLinks(Path named) throws IOException {
         Path path = named;
         for (int links = 0; Files.isSymbolicLink(path); links++) {
-            if (links == MOST_LINKS) {
+            if (links == MAX_LINKS) {
                 throw new IOException("too many levels of symbolic links");
             }
             path = path.resolveSibling(Files.readSymbolicLink(path));

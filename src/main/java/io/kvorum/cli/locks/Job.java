@@ -187,10 +187,10 @@ final class Job implements AutoCloseable {
         }
     }
 
-    private void waitUntil(BooleanSupplier condition, long startNanos, long mostMillis) {
+    private void waitUntil(BooleanSupplier condition, long startNanos, long maxMillis) {
         boolean woken = false;
-        while (!condition.getAsBoolean() && millisSince(startNanos) < mostMillis) {
-            woken |= awaitEvent(mostMillis - millisSince(startNanos));
+        while (!condition.getAsBoolean() && millisSince(startNanos) < maxMillis) {
+            woken |= awaitEvent(maxMillis - millisSince(startNanos));
         }
         if (woken) {
             // The event may be one that the next pause must not miss.

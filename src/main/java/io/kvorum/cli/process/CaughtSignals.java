@@ -17,7 +17,7 @@ public final class CaughtSignals implements AutoCloseable {
             "STKFLT");
 
     private static final Set<String> TERMINATING = Set.of("HUP", "INT", "TERM");
-    private static final int MOST_PENDING = 256;
+    private static final int MAX_PENDING = 256;
 
     /**
      * A signal that was caught.
@@ -37,7 +37,7 @@ public final class CaughtSignals implements AutoCloseable {
     }
 
     private final List<Signals.Registration> registrations = new ArrayList<>();
-    private final BlockingQueue<Signal> pending = new ArrayBlockingQueue<>(MOST_PENDING);
+    private final BlockingQueue<Signal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
     private final AtomicReference<Signal> termination = new AtomicReference<>();
     private volatile Runnable listener = () -> {};
 

@@ -33,7 +33,7 @@ import java.util.Objects;
 final class CsvItems implements Items {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int LONGEST_PREAMBLE = 20;
-    private static final int MOST_CHARS = 64 << 20;
+    private static final int MAX_CHARS = 64 << 20;
 
     private final CsvReader<CsvRecord> reader;
     private final CloseableIterator<CsvRecord> rows;
@@ -78,7 +78,7 @@ final class CsvItems implements Items {
                 .allowUnclosedQuote(false)
                 .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
-                .maxBufferSize(MOST_CHARS);
+                .maxBufferSize(MAX_CHARS);
     }
 
     /**

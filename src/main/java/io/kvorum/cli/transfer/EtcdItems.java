@@ -16,7 +16,7 @@ import java.util.Queue;
 final class EtcdItems extends PageItems {
     static final String ARRAY = "kvs";
 
-    private static final int MOST_HELD = 10_000;
+    private static final int MAX_HELD = 10_000;
 
     private final Queue<Item> held = new ArrayDeque<>();
     private boolean hasValues;
@@ -34,7 +34,7 @@ final class EtcdItems extends PageItems {
             if (item == null && held.isEmpty()) {
                 return null;
             }
-            if (item == null || held.size() == MOST_HELD) {
+            if (item == null || held.size() == MAX_HELD) {
                 throw new IOException(
                         "the file has keys but no values. If it came from \"etcdctl get --keys-only\", export again"
                                 + " without that flag. To store empty values, use --empty-values");

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * <p>A value that has ended is skipped. Written, it would act as a delete of what the key holds today.
  */
 public final class ImportRun {
-    private static final int MOST_PUTS = 500;
-    private static final int MOST_CHARS = 1 << 20;
+    private static final int MAX_PUTS = 500;
+    private static final int MAX_CHARS = 1 << 20;
 
     private final Cluster cluster;
     private final Report report;
@@ -217,7 +217,7 @@ public final class ImportRun {
         Set<String> names = new HashSet<>();
         int puts = 0;
         long chars = 0;
-        while (puts < MOST_PUTS && chars < MOST_CHARS) {
+        while (puts < MAX_PUTS && chars < MAX_CHARS) {
             Item item = next(items);
             if (item == null) {
                 break;

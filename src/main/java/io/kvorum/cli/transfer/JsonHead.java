@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** The first object of a JSON file, as far as it can be seen, and the format that follows from it. */
 final class JsonHead {
     /** An object with more members is a dictionary, which may well have the words "key" and "value". */
-    private static final int MOST_MEMBERS = 20;
+    private static final int MAX_MEMBERS = 20;
 
     private static final Set<String> ETCD = Set.of("header", EtcdItems.ARRAY, "more", "count");
     private static final Set<String> LIST = Set.of("keys", "next", "incomplete");
@@ -57,7 +57,7 @@ final class JsonHead {
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
-            if (members.size() > MOST_MEMBERS) {
+            if (members.size() > MAX_MEMBERS) {
                 parser.skipChildren();
                 continue;
             }
@@ -85,7 +85,7 @@ final class JsonHead {
     private void readInner(String name, JsonParser parser) throws IOException {
         Set<String> names = inner.computeIfAbsent(name, absent -> new HashSet<>());
         while (parser.nextToken() != JsonToken.END_OBJECT) {
-            if (names.size() <= MOST_MEMBERS) {
+            if (names.size() <= MAX_MEMBERS) {
                 names.add(parser.currentName());
             }
             parser.nextToken();
@@ -169,7 +169,7 @@ final class JsonHead {
         }
         boolean mayBeRecord =
                 hasOnlyOwn ? has("key") || !isComplete : hasLike("key") && hasLike("val|value|valuebase64|siblings");
-        if (mayBeRecord && members.size() <= MOST_MEMBERS) {
+        if (mayBeRecord && members.size() <= MAX_MEMBERS) {
             throw ambiguous("one key-value record", FileFormat.RECORDS);
         }
         return FileFormat.OBJECT;

@@ -8,7 +8,7 @@ import java.io.InputStream;
 /** The lines of a stream as bytes, each in bounded memory. */
 final class Lines implements Closeable {
     /** Far above what a node takes for a value, in base64 too. */
-    private static final int MOST_BYTES = 256 << 20;
+    private static final int MAX_BYTES = 256 << 20;
 
     private final InputStream in;
     private final int most;
@@ -19,7 +19,7 @@ final class Lines implements Closeable {
     private boolean whole;
 
     Lines(InputStream in) {
-        this(in, MOST_BYTES);
+        this(in, MAX_BYTES);
     }
 
     Lines(InputStream in, int most) {

@@ -12,7 +12,7 @@ final class Patience {
     private static final long FIRST_REST_MILLIS = 100;
     private static final long LONGEST_REST_MILLIS = 5_000;
     /** About a minute of rests, beside what the questions take. */
-    private static final int MOST_FAILURES = 17;
+    private static final int MAX_FAILURES = 17;
 
     /** Some two seconds: less is nothing to tell of. */
     private static final int SILENT_FAILURES = 4;
@@ -58,7 +58,7 @@ final class Patience {
      * @return false when there were too many
      */
     boolean rested(String reason) {
-        if (failures == MOST_FAILURES) {
+        if (failures == MAX_FAILURES) {
             return false;
         }
         if (failures == SILENT_FAILURES) {

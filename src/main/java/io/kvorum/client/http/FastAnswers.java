@@ -48,12 +48,12 @@ public final class FastAnswers {
     private static final byte[] INCOMPLETE = ascii(",\"incomplete\":true");
 
     /** Any number of so many digits fits into a {@code long}. */
-    private static final int MOST_DIGITS = 18;
+    private static final int MAX_DIGITS = 18;
 
     /** The member {@code replicas} by its JSON, of which a cluster has few variants. */
     private static final Map<String, Replicas> KNOWN_REPLICAS = new ConcurrentHashMap<>();
 
-    private static final int MOST_KNOWN = 256;
+    private static final int MAX_KNOWN = 256;
     private static final int LONGEST_KNOWN = 1_024;
 
     private final byte[] json;
@@ -240,7 +240,7 @@ public final class FastAnswers {
         while (json[at] >= '0' && json[at] <= '9') {
             number = 10 * number + (json[at++] - '0');
         }
-        require(at > from && at - from <= MOST_DIGITS);
+        require(at > from && at - from <= MAX_DIGITS);
         return number;
     }
 
@@ -254,7 +254,7 @@ public final class FastAnswers {
             return known;
         }
         Replicas parsed = Answers.parseReplicas(JsonObjects.read("The response", Arrays.copyOfRange(json, at, end)));
-        if (KNOWN_REPLICAS.size() >= MOST_KNOWN) {
+        if (KNOWN_REPLICAS.size() >= MAX_KNOWN) {
             KNOWN_REPLICAS.clear();
         }
         KNOWN_REPLICAS.put(spelt, parsed);

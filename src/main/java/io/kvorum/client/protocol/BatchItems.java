@@ -17,7 +17,7 @@ public final class BatchItems {
     private static final int ID_BYTES = 160;
 
     /** Four still share a batch. A larger value gains little there, and would delay the other items. */
-    private static final int MOST_BYTES = 16 * 1024;
+    private static final int MAX_BYTES = 16 * 1024;
 
     private static final int ENVELOPE = 40;
     private static final int ATTEMPT_BYTES = 160;
@@ -32,7 +32,7 @@ public final class BatchItems {
     public static boolean fits(KvRequest request) {
         boolean mayBeUnchanged =
                 request.operation() == Operation.GET && request.written().containsKey(RequestFields.IF_NONE_MATCH);
-        return !mayBeUnchanged && size(request) <= MOST_BYTES && (request.value() == null || isValid(request.value()));
+        return !mayBeUnchanged && size(request) <= MAX_BYTES && (request.value() == null || isValid(request.value()));
     }
 
     /** The constructor of a value checks nothing, and a broken document would spoil the items around it. */

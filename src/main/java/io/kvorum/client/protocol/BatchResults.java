@@ -21,9 +21,9 @@ public final class BatchResults {
     /** So much of a result is kept even if it is too long, to tell whose it is. */
     private static final int HEAD_BYTES = 64;
 
-    private static final int MOST_DIGITS = 9;
+    private static final int MAX_DIGITS = 9;
 
-    private final int mostBytes;
+    private final int maxBytes;
     private final Consumer<Result> reader;
     private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
 
@@ -41,9 +41,9 @@ public final class BatchResults {
      */
     public record Result(int item, boolean isOk, Buffer body) {}
 
-    /** @param mostBytes of one result */
-    public BatchResults(int mostBytes, Consumer<Result> reader) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes of one result */
+    public BatchResults(int maxBytes, Consumer<Result> reader) {
+        this.maxBytes = maxBytes;
         this.reader = reader;
     }
 
@@ -72,7 +72,7 @@ public final class BatchResults {
     }
 
     private void gather(byte[] piece, int from, int to) {
-        long room = (long) mostBytes + HEAD_BYTES - gathered.size();
+        long room = (long) maxBytes + HEAD_BYTES - gathered.size();
         gathered.write(piece, from, (int) Math.min(to - from, room));
         length += to - from;
     }
@@ -95,7 +95,7 @@ public final class BatchResults {
         int members = 1;
         if (ByteScan.hasAt(json, 0, ITEM)) {
             int at = ITEM.length;
-            while (at < ITEM.length + MOST_DIGITS && json[at] >= '0' && json[at] <= '9') {
+            while (at < ITEM.length + MAX_DIGITS && json[at] >= '0' && json[at] <= '9') {
                 item = 10 * item + json[at++] - '0';
             }
             members = at + 1;
@@ -103,7 +103,7 @@ public final class BatchResults {
         boolean isOk = ByteScan.hasAt(json, members, OK);
         int start = members + (isOk ? OK.length : 0) - 1;
         json[start] = '{';
-        boolean tooLong = length - start > mostBytes;
+        boolean tooLong = length - start > maxBytes;
         length = 0;
         int size = json.length - start;
         return new Result(item, isOk, tooLong ? null : VertxNetty.wrap(json, start, size));

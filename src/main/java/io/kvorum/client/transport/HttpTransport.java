@@ -83,10 +83,10 @@ public final class HttpTransport {
     private static final int CHUNK_BYTES = 64 * 1024;
 
     /** Room for more of an answer than this is made only as it arrives. */
-    private static final int MOST_RESERVED_BYTES = 4 << 20;
+    private static final int MAX_RESERVED_BYTES = 4 << 20;
 
     /** Watches and long polls at one endpoint. Each holds a connection of its own. */
-    private static final int MOST_LONG_REQUESTS = 10_000;
+    private static final int MAX_LONG_REQUESTS = 10_000;
 
     /** A cluster that took no ids so long ago may have been upgraded. */
     private static final long TIME_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -161,7 +161,7 @@ public final class HttpTransport {
         AddressCache addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
         this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
         this.connector = new Connector(http, addresses, HttpTransport::nanoTime);
-        this.longHttp = client(settings, MOST_LONG_REQUESTS);
+        this.longHttp = client(settings, MAX_LONG_REQUESTS);
         this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
         List<Endpoint> all = endpoints.inOrder();
@@ -398,7 +398,7 @@ public final class HttpTransport {
         // The decoder refuses a length that is no number.
         String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
         long length = declared == null ? 0 : Long.parseLong(declared.strip());
-        Buffer body = Buffer.buffer((int) Math.min(length, MOST_RESERVED_BYTES));
+        Buffer body = Buffer.buffer((int) Math.min(length, MAX_RESERVED_BYTES));
         Download download = new Download(length, nanoTime());
         begun.accept(download);
         response.exceptionHandler(whole::tryFail);

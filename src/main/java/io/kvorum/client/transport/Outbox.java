@@ -32,16 +32,16 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 final class Outbox {
-    static final int MOST_CALLS = 64;
+    static final int MAX_CALLS = 64;
 
     /**
      * So many calls leave at once when the last is a read, unless more are under way. The client then works on one half of its calls
      * while the node works on the other. Writes gain more from sharing an fsync.
      */
-    static final int ENOUGH_READS = MOST_CALLS / 2;
+    static final int ENOUGH_READS = MAX_CALLS / 2;
 
     /** Far below what nodes and proxies take by default. */
-    private static final int MOST_BYTES = 64 * 1024;
+    private static final int MAX_BYTES = 64 * 1024;
 
     /** With so many calls under way, further ones gather. A request costs as much as some dozen of its calls. */
     static final int BUSY = 2;
@@ -143,7 +143,7 @@ final class Outbox {
     }
 
     private boolean mayLeave() {
-        return !takesBatches || waiting.size() >= MOST_CALLS || (!isBusy() && !linger.isOn());
+        return !takesBatches || waiting.size() >= MAX_CALLS || (!isBusy() && !linger.isOn());
     }
 
     private boolean hasEnoughReads(Call last) {
@@ -192,7 +192,7 @@ final class Outbox {
             return;
         }
         // Of calls that cannot share a batch, none has to wait for the one before.
-        sendDue(waiting.size() < MOST_CALLS ? waiting.size() : 0);
+        sendDue(waiting.size() < MAX_CALLS ? waiting.size() : 0);
     }
 
     /** Sends so many calls, if there are connections for them, and any others that may leave. */
@@ -247,11 +247,11 @@ final class Outbox {
         }
         Map<String, KvRequest> byKey = new HashMap<>(Map.of(leader.key(), leader));
         int bytes = BatchItems.size(leader);
-        while (calls.size() < MOST_CALLS && first() != null) {
+        while (calls.size() < MAX_CALLS && first() != null) {
             KvRequest next = first().request();
             KvRequest ofSameKey = byKey.putIfAbsent(next.key(), next);
             if (!first().fitsBatch()
-                    || bytes + BatchItems.size(next) > MOST_BYTES
+                    || bytes + BatchItems.size(next) > MAX_BYTES
                     || (ofSameKey != null && !SharedBatch.canShareItem(ofSameKey, next))) {
                 break;
             }

@@ -17,7 +17,7 @@ import io.kvorum.request.RequestOptions;
  */
 final class ReadRuns {
     /** Long enough that few batches are split, and short enough that thousands of calls at once keep all nodes busy. */
-    static final int READS = 16 * Outbox.MOST_CALLS;
+    static final int READS = 16 * Outbox.MAX_CALLS;
 
     private static final RequestOptions LINEARIZABLE =
             KvRequest.get("any", GetOptions.DEFAULT.linearizable()).options();

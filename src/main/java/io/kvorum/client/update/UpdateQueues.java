@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 public final class UpdateQueues implements Update.Turns {
-    static final int MOST_WAITING = 10_000;
+    static final int MAX_WAITING = 10_000;
 
     /** With the read that follows a rest, a key is then free for a quarter of the time. */
     static final int TURNS_BETWEEN_RESTS = 12;
@@ -110,10 +110,10 @@ public final class UpdateQueues implements Update.Turns {
             queues.put(key, queue);
             return Future.succeededFuture(queue.holder);
         }
-        if (waiting == MOST_WAITING) {
+        if (waiting == MAX_WAITING) {
             return Future.failedFuture(Exceptions.unavailable(Failure.of(
                     FailureCode.OVERLOADED,
-                    "The update was not applied: this client's update queue is full (" + MOST_WAITING + " waiting)."
+                    "The update was not applied: this client's update queue is full (" + MAX_WAITING + " waiting)."
                             + " Reduce concurrency, or use add() for counters")));
         }
         Ticket ticket = new Ticket(key, queue, holdMillis);

@@ -23,7 +23,7 @@ public final class WatchFailover {
     private static final Backoff PAUSES =
             new Backoff(100, 5_000, () -> ThreadLocalRandom.current().nextLong());
     /** Half a minute of them. A node may need some of that time to load a large prefix. */
-    private static final int MOST_STALE_IN_A_ROW = 6;
+    private static final int MAX_STALE_IN_A_ROW = 6;
 
     private final Vertx vertx;
     private final WatchTransport transport;
@@ -108,7 +108,7 @@ public final class WatchFailover {
                 tokenRenewed = false;
             }
         }
-        if (staleInARow >= MOST_STALE_IN_A_ROW) {
+        if (staleInARow >= MAX_STALE_IN_A_ROW) {
             disconnect();
         }
         return events;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientNames {
     private static final Logger LOG = LoggerFactory.getLogger(ClientNames.class);
-    private static final int MOST_REMOVED = 10_000;
+    private static final int MAX_REMOVED = 10_000;
 
     /** The oldest first. */
     private final Set<String> removed = new LinkedHashSet<>();
@@ -37,7 +37,7 @@ final class ClientNames {
                         + " To prevent this, restore the account, then revoke it rather than deleting it",
                 name.replaceAll("\\p{C}", "?"));
         removed.add(name);
-        if (removed.size() > MOST_REMOVED) {
+        if (removed.size() > MAX_REMOVED) {
             removed.remove(removed.iterator().next());
         }
     }

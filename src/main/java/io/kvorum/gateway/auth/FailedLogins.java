@@ -15,7 +15,7 @@ public final class FailedLogins {
     /** A person who mistypes feels nothing. */
     private static final int FREE = 10;
 
-    private static final int MOST = 30;
+    private static final int MAX = 30;
     private static final long FORGIVEN_MILLIS = 5_000;
     private static final long STEP_MILLIS = 50;
     private static final int IPV6_NETWORK_BYTES = 8;
@@ -23,7 +23,7 @@ public final class FailedLogins {
     private final Strikes strikes;
 
     FailedLogins(Clock clock) {
-        strikes = new Strikes(clock, MOST, FORGIVEN_MILLIS);
+        strikes = new Strikes(clock, MAX, FORGIVEN_MILLIS);
     }
 
     /** What to answer, and how much later. */
@@ -33,7 +33,7 @@ public final class FailedLogins {
     public Penalty add(String address, KvorumException refusal) {
         int count = strikes.add(source(address));
         return new Penalty(
-                count < MOST ? refusal : tooMany(". Latest failure: " + refusal.getMessage()),
+                count < MAX ? refusal : tooMany(". Latest failure: " + refusal.getMessage()),
                 Math.max(0, count - FREE) * STEP_MILLIS);
     }
 

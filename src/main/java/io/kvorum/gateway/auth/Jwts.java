@@ -20,8 +20,8 @@ import java.util.Map;
  * came of it is kept, under the token's SHA-256. Callable from any thread.
  */
 final class Jwts {
-    private static final int MOST_KEPT = 10_000;
-    private static final int MOST_FORGERIES = 20;
+    private static final int MAX_KEPT = 10_000;
+    private static final int MAX_FORGERIES = 20;
     private static final long FORGIVEN_MILLIS = 100;
     private static final int DIGEST_DIGITS = 6;
 
@@ -47,7 +47,7 @@ final class Jwts {
         this.config = config;
         this.clock = clock;
         this.leewayMillis = leewayMillis;
-        this.forgeries = new Strikes(clock, MOST_FORGERIES, FORGIVEN_MILLIS);
+        this.forgeries = new Strikes(clock, MAX_FORGERIES, FORGIVEN_MILLIS);
     }
 
     /** Goes by the keys of this file from now on. */
@@ -76,7 +76,7 @@ final class Jwts {
     synchronized Caller caller(String token, byte[] sha256, String address, Need need) {
         Verdict verdict =
                 kept.computeIfAbsent(ByteBuffer.wrap(sha256), first -> check(token, FailedLogins.source(address)));
-        if (kept.size() > MOST_KEPT) {
+        if (kept.size() > MAX_KEPT) {
             kept.remove(kept.keySet().iterator().next());
         }
         if (verdict.fault() != null) {

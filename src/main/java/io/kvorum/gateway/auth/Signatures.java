@@ -11,17 +11,17 @@ import java.util.concurrent.TimeUnit;
 /** Checks the calls that other nodes have signed with the cluster's secret. Callable from any thread. */
 public final class Signatures {
     /** A node whose clock is wrong should go on serving reads; and this matters only for calls from before this node's start. */
-    private static final long LEAST_AGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    private static final long MIN_AGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     private final Clock clock;
-    private final long mostAgeMillis;
+    private final long maxAgeMillis;
     private final SeenCalls seen;
     private volatile List<ClusterSecret> secrets = List.of();
 
     Signatures(Clock clock, long maxSkewMillis) {
         this.clock = clock;
-        this.mostAgeMillis = LEAST_AGE_MILLIS + maxSkewMillis;
-        this.seen = new SeenCalls(clock, 2 * mostAgeMillis);
+        this.maxAgeMillis = MIN_AGE_MILLIS + maxSkewMillis;
+        this.seen = new SeenCalls(clock, 2 * maxAgeMillis);
     }
 
     void take(String file) {
@@ -46,7 +46,7 @@ public final class Signatures {
                     "The request is not signed with this cluster's secret; access.clusterSecretFile must be the same on all members");
         }
         long age = Math.abs(clock.wallMillis() - call.stamp().millis());
-        if (age > mostAgeMillis) {
+        if (age > maxAgeMillis) {
             throw Need.MEMBER.unauthenticated("The clocks differ by " + age / 1_000
                     + " s; set the clocks of both nodes to the correct time (check NTP)");
         }

@@ -20,7 +20,7 @@ final class BatchAnswer implements Batch.Transport {
     /** An answer of fewer bytes waits for its end. */
     private static final int SHORT_BYTES = 64 * 1024;
     /** So much may wait for the client. Some send all of their items before they read the first answer. */
-    private static final int MOST_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     /** In any order, an answer waits so long for others to go with it. */
     private static final long GATHER_MILLIS = 5;
@@ -113,7 +113,7 @@ final class BatchAnswer implements Batch.Transport {
 
     @Override
     public boolean hasRoom() {
-        return ready.size() < MOST_BYTES;
+        return ready.size() < MAX_BYTES;
     }
 
     /** Each answer ends its line, also in an array: a person may look at it. */

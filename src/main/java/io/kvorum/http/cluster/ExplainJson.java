@@ -21,7 +21,7 @@ import java.util.Map;
 
 /** The answer of {@code /cluster/explain/:key}. Every member is always there, and is null where it does not apply. */
 final class ExplainJson {
-    private static final int MOST_SIBLINGS = 16;
+    private static final int MAX_SIBLINGS = 16;
 
     private ExplainJson() {}
 
@@ -100,7 +100,7 @@ final class ExplainJson {
         json.writeStringField("promise", state.isReserved() ? state.promised().toString() : null);
         json.writeNumberField("siblingCount", state.siblings().size());
         json.writeArrayFieldStart("siblings");
-        for (Sibling sibling : state.siblings().stream().limit(MOST_SIBLINGS).toList()) {
+        for (Sibling sibling : state.siblings().stream().limit(MAX_SIBLINGS).toList()) {
             sibling(json, sibling, held, nowMillis);
         }
         json.writeEndArray();

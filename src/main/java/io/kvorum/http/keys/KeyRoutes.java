@@ -138,7 +138,7 @@ public final class KeyRoutes {
         if (raw != null) {
             return sandboxed(exchange, raw, List.of(value));
         }
-        if (value.length >= DetachedForm.LEAST_BYTES && accept.namesDetached()) {
+        if (value.length >= DetachedForm.MIN_BYTES && accept.namesDetached()) {
             return sandboxed(exchange, DetachedForm.TYPE, List.of(AnswerJson.foundDetached(answer, context), value));
         }
         return Answer.json(AnswerJson.found(answer, context));

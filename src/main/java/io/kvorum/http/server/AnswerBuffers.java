@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBufAllocator;
  * costs less on the way to the socket than two, and one call of the kernel less.
  */
 final class AnswerBuffers extends AbstractByteBufAllocator {
-    private static final int LEAST = 1024;
+    private static final int MIN = 1024;
 
     private final ByteBufAllocator source;
 
@@ -21,7 +21,7 @@ final class AnswerBuffers extends AbstractByteBufAllocator {
 
     @Override
     protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
-        return source.directBuffer(Math.min(Math.max(LEAST, initialCapacity), maxCapacity), maxCapacity);
+        return source.directBuffer(Math.min(Math.max(MIN, initialCapacity), maxCapacity), maxCapacity);
     }
 
     @Override

@@ -28,7 +28,7 @@ final class Handshake extends ChannelDuplexHandler {
     /** The type of a TLS record that holds a handshake. No request of HTTP begins with it. */
     private static final byte HELLO = 22;
     /** What comes while a step waits for its turn piles up in memory. Beyond this it stays in the socket. */
-    private static final int MOST_BYTES = 32 * 1024;
+    private static final int MAX_BYTES = 32 * 1024;
 
     private static final String REFUSED_CERTIFICATE = "this node rejected the certificate ";
 
@@ -82,7 +82,7 @@ final class Handshake extends ChannelDuplexHandler {
             return;
         }
         bytes += arrived.readableBytes();
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             read.channel().config().setAutoRead(false);
         }
         if (unread.isEmpty()) {
@@ -109,7 +109,7 @@ final class Handshake extends ChannelDuplexHandler {
     /** During a handshake Netty asks for more even when reading is paused. */
     @Override
     public void read(ChannelHandlerContext asked) {
-        if (bytes <= MOST_BYTES) {
+        if (bytes <= MAX_BYTES) {
             asked.read();
         }
     }

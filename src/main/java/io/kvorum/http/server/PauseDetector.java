@@ -15,13 +15,13 @@ public final class PauseDetector {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.health");
     private static final long BEAT_MILLIS = 250;
     /** Shorter pauses happen on any crowded machine. */
-    private static final long LEAST_PAUSE_MILLIS = 1_000;
+    private static final long MIN_PAUSE_MILLIS = 1_000;
 
     private static final long CATCH_UP_BEAT_MILLIS = 25;
     /** The loop has caught up after so many punctual beats in a row. */
     private static final int PUNCTUAL_BEATS = 4;
     /** An overloaded loop is never punctual, but has read all sockets after so many beats. */
-    private static final int MOST_CATCH_UP_BEATS = 20;
+    private static final int MAX_CATCH_UP_BEATS = 20;
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -45,7 +45,7 @@ public final class PauseDetector {
 
     /** Whether a request that was read at this time may have spent its whole timeout in a pause. Callable from any thread. */
     public boolean hasDelayed(long readNanos, long timeoutMillis) {
-        long limit = Math.max(LEAST_PAUSE_MILLIS, Math.min(timeoutMillis, usualTimeoutMillis));
+        long limit = Math.max(MIN_PAUSE_MILLIS, Math.min(timeoutMillis, usualTimeoutMillis));
         State seen = state;
         // A woken loop may read its sockets before it runs its timers.
         if (TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - seen.beatNanos()) >= limit) {
@@ -61,7 +61,7 @@ public final class PauseDetector {
         long awaitedMillis = before.isCatchingUp() ? before.pauseMillis() : 0;
         // A short pause must not prolong the refusals after a long one, or a struggling node would never take writes
         // again.
-        if (gapMillis >= Math.max(LEAST_PAUSE_MILLIS, Math.min(awaitedMillis, usualTimeoutMillis))) {
+        if (gapMillis >= Math.max(MIN_PAUSE_MILLIS, Math.min(awaitedMillis, usualTimeoutMillis))) {
             punctualBeats = 0;
             catchUpBeats = 0;
             state = new State(now, gapMillis, true, now);
@@ -76,7 +76,7 @@ public final class PauseDetector {
             state = new State(
                     now,
                     before.pauseMillis(),
-                    punctualBeats < PUNCTUAL_BEATS && catchUpBeats < MOST_CATCH_UP_BEATS,
+                    punctualBeats < PUNCTUAL_BEATS && catchUpBeats < MAX_CATCH_UP_BEATS,
                     now);
         } else {
             state = new State(now, before.pauseMillis(), false, before.caughtUpNanos());

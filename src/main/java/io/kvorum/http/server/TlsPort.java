@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * handshake is over, which is too late to count or bound it. Made and used on the server's event loop.
  */
 public final class TlsPort {
-    private static final int MOST_HANDSHAKES = 2_048;
+    private static final int MAX_HANDSHAKES = 2_048;
     /** In one turn of the loop. Each leaves it a little to do, and its requests wait for that. */
     private static final int STEPS = 8;
 
@@ -58,7 +58,7 @@ public final class TlsPort {
         this.scheduler = scheduler;
         this.trail = trail;
         // The other half is for those who are in already.
-        int most = Math.max(1, Math.min(MOST_HANDSHAKES, load.limits().open() / 2) / load.servers());
+        int most = Math.max(1, Math.min(MAX_HANDSHAKES, load.limits().open() / 2) / load.servers());
         this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
         this.done = counter(meters, "ok");
         for (Refusal refusal : Refusal.values()) {

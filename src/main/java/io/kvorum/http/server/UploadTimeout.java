@@ -15,7 +15,7 @@ public final class UploadTimeout {
     /** A phone that changes its cell is silent for some seconds, and so is a line that loses a packet three times. */
     private static final long PATIENCE_MILLIS = 20_000;
     /** A tenth of what a phone has where there is hardly a network; a client that wants to keep its place pays for it. */
-    private static final long LEAST_BYTES_A_SECOND = 1_024;
+    private static final long MIN_BYTES_A_SECOND = 1_024;
 
     private static final int LOOKS = 20;
     private static final int LOOKS_UNTIL_LONG = LOOKS / 2;
@@ -33,7 +33,7 @@ public final class UploadTimeout {
     }
 
     private final long patienceMillis;
-    private final long leastBytes;
+    private final long minBytes;
     private final Scheduler scheduler;
     private final BooleanSupplier stopping;
 
@@ -49,7 +49,7 @@ public final class UploadTimeout {
      */
     public UploadTimeout(long idleMillis, Scheduler scheduler, BooleanSupplier stopping) {
         this.patienceMillis = Math.min(PATIENCE_MILLIS, idleMillis / 2);
-        this.leastBytes = Math.max(1, LEAST_BYTES_A_SECOND * patienceMillis / 1_000);
+        this.minBytes = Math.max(1, MIN_BYTES_A_SECOND * patienceMillis / 1_000);
         this.scheduler = scheduler;
         this.stopping = stopping;
     }
@@ -83,7 +83,7 @@ public final class UploadTimeout {
             watched.upload.giveUp(
                     FailureCode.REQUEST_TIMEOUT,
                     "The upload was aborted because it stalled for more than " + patienceMillis
-                            + " ms or averaged less than " + LEAST_BYTES_A_SECOND + " bytes per second");
+                            + " ms or averaged less than " + MIN_BYTES_A_SECOND + " bytes per second");
         } else if (watched.looks > 1 && stopping.getAsBoolean()) {
             watched.upload.giveUp(
                     FailureCode.NOT_READY, "The node began shutting down before the request body was complete");
@@ -106,7 +106,7 @@ public final class UploadTimeout {
         boolean isTooSlow() {
             looks++;
             slowLooks++;
-            if (upload.length() - lengthThen >= leastBytes) {
+            if (upload.length() - lengthThen >= minBytes) {
                 lengthThen = upload.length();
                 slowLooks = 0;
             }

@@ -68,7 +68,7 @@ public final class NodeOptions {
     private static final int RECORDS_PERCENT_OF_OWN_HEAP = 75;
 
     /** Of a small heap, 30% do not hold the program's own objects, the slab that is being filled, and one batch of requests. */
-    private static final long LEAST_BYTES_BESIDE_RECORDS = 20 << 20;
+    private static final long MIN_BYTES_BESIDE_RECORDS = 20 << 20;
 
     /** For what waits for the disk, beside all records that there may be. */
     private static final int QUEUE_PART_OF_HEAP = 16;
@@ -80,7 +80,7 @@ public final class NodeOptions {
      * What a JVM takes outside its heap, some 140 MiB of classes, compiled code, the compilers' own memory, threads and buffers; and
      * room for a second, small one that checks its health.
      */
-    private static final long LEAST_JVM_BYTES = 208L << 20;
+    private static final long MIN_JVM_BYTES = 208L << 20;
 
     /** In a larger machine the collector's tables and the buffers of large answers take more. */
     private static final int JVM_PART_OF_MACHINE = 7;
@@ -93,7 +93,7 @@ public final class NodeOptions {
     /** A table that is only read, at a change of engine, must fit beside a memory that is full of records. */
     private static final long CONVERTED_TABLE_BYTES = 16L << 20;
 
-    private static final long LEAST_TABLE_BYTES = 24L << 20;
+    private static final long MIN_TABLE_BYTES = 24L << 20;
 
     /** Beyond this the page cache is the better use of memory, because it holds the rows compressed. */
     private static final int TABLE_PART_OF_MACHINE = 6;
@@ -104,7 +104,7 @@ public final class NodeOptions {
     /** A node that shares its machine knows only its heap, and stays modest. */
     private static final int SHARED_TABLE_PART_OF_HEAP = 8;
 
-    private static final long MOST_SHARED_TABLE_BYTES = 256L << 20;
+    private static final long MAX_SHARED_TABLE_BYTES = 256L << 20;
 
     private NodeOptions() {}
 
@@ -195,11 +195,11 @@ public final class NodeOptions {
             return storage.cacheBytes();
         }
         long bytes = machine.equals(MachineMemory.NONE)
-                ? Math.min(MOST_SHARED_TABLE_BYTES, heap / SHARED_TABLE_PART_OF_HEAP)
+                ? Math.min(MAX_SHARED_TABLE_BYTES, heap / SHARED_TABLE_PART_OF_HEAP)
                 : Math.min(
                         machine.bytes() / TABLE_PART_OF_MACHINE,
                         spareBytes(heap, machine) * TABLE_PERCENT_OF_SPARE / 100);
-        return Math.max(LEAST_TABLE_BYTES, bytes);
+        return Math.max(MIN_TABLE_BYTES, bytes);
     }
 
     /** The same for this JVM. Logs the result. */
@@ -207,7 +207,7 @@ public final class NodeOptions {
         long heap = MachineMemory.heapBytes();
         MachineMemory machine = MachineMemory.ofThisJvm();
         long bytes = tableBytes(config.storage(), heap, machine);
-        long room = Math.max(LEAST_TABLE_BYTES, spareBytes(heap, machine));
+        long room = Math.max(MIN_TABLE_BYTES, spareBytes(heap, machine));
         if (!machine.equals(MachineMemory.NONE) && bytes > room) {
             LOG.warn(
                     "The node may run out of memory and be killed, because storage.cacheBytes is {} MiB but only"
@@ -253,7 +253,7 @@ public final class NodeOptions {
     static MemorySettings memory(long heap, MachineMemory machine) {
         long offHeap = offHeapBytes(heap, machine);
         int percent = offHeap == 0 ? RECORDS_PERCENT_OF_HEAP : RECORDS_PERCENT_OF_OWN_HEAP;
-        long records = Math.min(heap / 100 * percent, heap - LEAST_BYTES_BESIDE_RECORDS);
+        long records = Math.min(heap / 100 * percent, heap - MIN_BYTES_BESIDE_RECORDS);
         return new MemorySettings(
                 Math.max(heap / QUEUE_PART_OF_HEAP, records), heap / QUEUE_PART_OF_HEAP, HeapRegions.bytes(), offHeap);
     }
@@ -268,7 +268,7 @@ public final class NodeOptions {
     }
 
     private static long spareBytes(long heap, MachineMemory machine) {
-        long jvm = Math.max(LEAST_JVM_BYTES, machine.bytes() / JVM_PART_OF_MACHINE);
+        long jvm = Math.max(MIN_JVM_BYTES, machine.bytes() / JVM_PART_OF_MACHINE);
         long system = machine.holdsSystem() ? SYSTEM_BYTES + machine.bytes() / SYSTEM_PART_OF_MACHINE : 0;
         return Math.max(0, machine.bytes() - heap - jvm - system);
     }

@@ -12,7 +12,7 @@ public final class RequestMemory {
     /** Bodies, large reads, and what comes to wait for the disk meanwhile. */
     private static final int USES = 3;
 
-    private static final int MOST_PART_OF_HEAP = 4;
+    private static final int MAX_PART_OF_HEAP = 4;
 
     /** G1 gives a large array whole regions of the heap, which may be twice what it needs. */
     private static final int WASTE = 2;
@@ -46,6 +46,6 @@ public final class RequestMemory {
 
     private long share() {
         long left = heap / 100 * PERCENT_OF_HEAP - taken.getAsLong();
-        return Math.max(0, Math.min(heap / MOST_PART_OF_HEAP, left / USES));
+        return Math.max(0, Math.min(heap / MAX_PART_OF_HEAP, left / USES));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public record RingWalk(QuorumSpec spec, List<String> replicas, List<Stop> stops) {
     /** After so many stops, only the first token of each further node is listed. */
-    static final int MOST_STOPS = 64;
+    static final int MAX_STOPS = 64;
 
     /** What a token does for the key. */
     public enum Role {
@@ -46,7 +46,7 @@ public record RingWalk(QuorumSpec spec, List<String> replicas, List<Stop> stops)
             String zone = ring.members().zones().get(token.node());
             if (met.add(token.node())) {
                 stops.add(new Stop(token, zone, replicas.contains(token.node()) ? Role.REPLICA : Role.SAME_ZONE));
-            } else if (stops.size() < MOST_STOPS) {
+            } else if (stops.size() < MAX_STOPS) {
                 stops.add(new Stop(token, zone, Role.REPEAT));
             }
         }

@@ -30,13 +30,13 @@ final class Combining {
     private static final long PROBE_MILLIS = 10_000;
 
     /** A TTL counts from the home's clock alone, so a clock that is further ahead would cut it short. */
-    private static final long MOST_AHEAD_MILLIS = 2;
+    private static final long MAX_AHEAD_MILLIS = 2;
 
     /** By so much the home's own vote may take longer than a peer's, before two steps without the home count as faster. */
-    private static final long MOST_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final String self;
-    private final int leastBusyKeys;
+    private final int minBusyKeys;
     private final ReplicationPorts ports;
     private final PaxosPorts rounds;
     private final KeyQueues queues;
@@ -58,7 +58,7 @@ final class Combining {
 
     Combining(ReplicationSettings settings, ReplicationPorts ports, PaxosPorts rounds, KeyQueues queues) {
         this.self = settings.self();
-        this.leastBusyKeys = settings.busy().writes();
+        this.minBusyKeys = settings.busy().writes();
         this.ports = ports;
         this.rounds = rounds;
         this.queues = queues;
@@ -93,7 +93,7 @@ final class Combining {
 
     /** A busy node saves calls. Any other saves only time, and none if its disk is slow, which a round of two steps can do without. */
     private boolean isWorthwhile(Change change) {
-        return queues.busyKeys() >= leastBusyKeys || (change.isRepeatable() && keepsUp);
+        return queues.busyKeys() >= minBusyKeys || (change.isRepeatable() && keepsUp);
     }
 
     private void probe(String node, Step probe) {
@@ -114,7 +114,7 @@ final class Combining {
             if (!step.isRead()) {
                 timed(node, tookNanos);
             }
-            if (vote.clockMillis() - ports.clock().wallMillis() > MOST_AHEAD_MILLIS) {
+            if (vote.clockMillis() - ports.clock().wallMillis() > MAX_AHEAD_MILLIS) {
                 healthy.remove(node);
             } else if (step.record() != null) {
                 healthy.add(node);
@@ -130,7 +130,7 @@ final class Combining {
 
     private void timed(String node, long tookNanos) {
         if (node.equals(self)) {
-            keepsUp = tookNanos <= peerVoteNanos + MOST_BEHIND_NANOS;
+            keepsUp = tookNanos <= peerVoteNanos + MAX_BEHIND_NANOS;
         } else {
             peerVoteNanos = tookNanos;
         }

@@ -61,7 +61,7 @@ final class Homes {
     }
 
     private Future<String> later(WriteRequest request, PreferenceList replicas, String suspected) {
-        if (ports.millisUntil(request.deadlineNanos()) < Coordinator.LEAST_MILLIS) {
+        if (ports.millisUntil(request.deadlineNanos()) < Coordinator.MIN_MILLIS) {
             return Future.failedFuture(new KvorumException(
                     FailureCode.VOTERS_UNAVAILABLE,
                     "An earlier write to this key is still waiting for a response from " + suspected

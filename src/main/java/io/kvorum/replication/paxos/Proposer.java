@@ -102,7 +102,7 @@ public final class Proposer implements PaxosCoordinator {
         return homes.forward(home, request)
                 .recover(failure -> ReplicaFailures.isForAnother(failure)
                                 && !ReplicaFailures.is(failure, FailureCode.OVERLOADED)
-                                && ports.millisUntil(request.deadlineNanos()) >= Coordinator.LEAST_MILLIS
+                                && ports.millisUntil(request.deadlineNanos()) >= Coordinator.MIN_MILLIS
                         ? writeHere(request)
                         : Future.failedFuture(failure));
     }

@@ -38,7 +38,7 @@ public final class Cleanup implements TopologyListener {
     /** Long enough for a new replica to have begun to receive its keys. */
     static final long FIRST_MILLIS = 10_000;
 
-    static final long MOST_MILLIS = TimeUnit.HOURS.toMillis(1);
+    static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -193,7 +193,7 @@ public final class Cleanup implements TopologyListener {
                 ports.listener().cleanedUp(removed);
             }
             // Some may be left, and others may come yet: nodes that missed a change send what they kept for this one.
-            delayMillis = Math.min(MOST_MILLIS, 2 * delayMillis);
+            delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
             later();
         }
     }

@@ -33,7 +33,7 @@ public final class HintedHandoff implements Hints {
     static final long MAX_BYTES = 64L << 20;
 
     /** So many are kept also when the heap is full. */
-    private static final long LEAST_BYTES = 8L << 20;
+    private static final long MIN_BYTES = 8L << 20;
 
     /** Records kept for this node itself, whatever the setting: nobody else knows that it lacks them. */
     private static final int OWN_RECORDS = 10_000;
@@ -138,7 +138,7 @@ public final class HintedHandoff implements Hints {
         void add(Record record) {
             Record earlier = records.get(record.key());
             put(earlier == null ? record : joined(earlier, record));
-            while (records.size() > mostRecords() || bytes > mostBytes()) {
+            while (records.size() > maxRecords() || bytes > maxBytes()) {
                 drop(eldest());
             }
             shownWaiting = records.size();
@@ -146,12 +146,11 @@ public final class HintedHandoff implements Hints {
         }
 
         /** A hint is held as a line and as values, and the room for both shrinks as the node's own records fill the heap. */
-        private long mostBytes() {
-            return Math.max(
-                    LEAST_BYTES, Math.min(MAX_BYTES, settings.readBytes().getAsLong() / 2));
+        private long maxBytes() {
+            return Math.max(MIN_BYTES, Math.min(MAX_BYTES, settings.readBytes().getAsLong() / 2));
         }
 
-        private int mostRecords() {
+        private int maxRecords() {
             int most = settings.maxHints();
             return node.equals(settings.self()) ? Math.max(OWN_RECORDS, most) : most;
         }

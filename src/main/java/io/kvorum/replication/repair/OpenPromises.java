@@ -15,10 +15,10 @@ import java.util.function.Function;
  */
 public final class OpenPromises {
     /** The next read or comparison finds those for which there is no room. */
-    private static final int MOST_KEYS = 10_000;
+    private static final int MAX_KEYS = 10_000;
 
     /** Twice what a comparison of replicas sends at once. */
-    private static final int MOST_AT_ONCE = 256;
+    private static final int MAX_AT_ONCE = 256;
 
     private static final long RETRY_MILLIS = 1_000;
 
@@ -41,7 +41,7 @@ public final class OpenPromises {
         if (underWay.containsKey(key)) {
             return underWay.get(key);
         }
-        if (stopped || underWay.size() == MOST_AT_ONCE || keys.contains(key)) {
+        if (stopped || underWay.size() == MAX_AT_ONCE || keys.contains(key)) {
             add(key);
             return Future.succeededFuture();
         }
@@ -56,7 +56,7 @@ public final class OpenPromises {
     }
 
     private void add(String key) {
-        if (keys.size() < MOST_KEYS && keys.add(key) && keys.size() == 1) {
+        if (keys.size() < MAX_KEYS && keys.add(key) && keys.size() == 1) {
             scheduler.after(0, this::next);
         }
     }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 final class PacedWalk {
     private static final int FIRST_AT_ONCE = 16;
 
-    private static final int MOST_AT_ONCE = 128;
+    private static final int MAX_AT_ONCE = 128;
     /** Large records come one at a time, for others may answer with theirs. */
     private static final int BYTES_AT_ONCE = 256 * 1024;
 
@@ -162,7 +162,7 @@ final class PacedWalk {
                 failedAttempts = 0;
                 atOnce = part.answeredBytes > BYTES_AT_ONCE
                         ? Math.max(1, atOnce / 2)
-                        : Math.min(MOST_AT_ONCE, atOnce + 1);
+                        : Math.min(MAX_AT_ONCE, atOnce + 1);
                 restSince(since);
                 return;
             }

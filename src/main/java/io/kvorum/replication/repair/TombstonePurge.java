@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * <p>Used on the coordinator's loop.
  */
 public final class TombstonePurge {
-    private static final long MOST_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
     /** Walks while a tombstone becomes old enough: none stays much longer than it has to. */
     private static final int WALKS = 10;
 
@@ -92,7 +92,7 @@ public final class TombstonePurge {
 
     private void later(boolean soon) {
         Retention retention = settings.retention();
-        long millis = Math.min(MOST_MILLIS, retention.keepMillis() / WALKS);
+        long millis = Math.min(MAX_MILLIS, retention.keepMillis() / WALKS);
         next = ports.scheduler().after(soon ? Math.min(millis, 2 * retention.underWayMillis()) : millis, this::begin);
     }
 

@@ -38,7 +38,7 @@ public record FaultTolerance(int nodes, Boolean zone) {
                         replicas.stream().filter(available::contains).toList();
                 int beyond = answering.size() - required.applyAsInt(one.spec());
                 spare = Math.min(spare, beyond);
-                spareWithoutZone = Math.min(spareWithoutZone, beyond - mostInOneZone(answering, zones));
+                spareWithoutZone = Math.min(spareWithoutZone, beyond - maxInOneZone(answering, zones));
             }
         }
         return new FaultTolerance(
@@ -85,7 +85,7 @@ public record FaultTolerance(int nodes, Boolean zone) {
                         .collect(Collectors.toSet());
     }
 
-    private static int mostInOneZone(List<String> nodes, Map<String, String> zones) {
+    private static int maxInOneZone(List<String> nodes, Map<String, String> zones) {
         return countByZone(nodes, zones).values().stream().max(Integer::compare).orElse(0);
     }
 

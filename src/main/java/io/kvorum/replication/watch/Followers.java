@@ -19,7 +19,7 @@ final class Followers {
     /** So many are woken in one turn of the loop; requests get theirs in between. */
     private static final int WOKEN_AT_ONCE = 512;
 
-    private static final int MOST_RESUME_TRIES = 3;
+    private static final int MAX_RESUME_TRIES = 3;
 
     private final View view;
     private final WatchContext context;
@@ -125,7 +125,7 @@ final class Followers {
         }
         if (missed.isPresent()) {
             follower.resume(mark, missed.get());
-        } else if (tries < MOST_RESUME_TRIES && view.hearsMoreThan(mark)) {
+        } else if (tries < MAX_RESUME_TRIES && view.hearsMoreThan(mark)) {
             arrive(follower, tries);
         } else {
             follower.begin(mark);

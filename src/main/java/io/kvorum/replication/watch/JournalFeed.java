@@ -24,10 +24,10 @@ import java.util.Set;
  */
 final class JournalFeed {
     /** Of the prefixes in one call, each counted with what its JSON adds. */
-    private static final int MOST_CHARACTERS = 128 * 1024;
+    private static final int MAX_CHARACTERS = 128 * 1024;
 
     private static final int FILTER_CHARACTERS = 32;
-    private static final int MOST_LISTINGS = 2;
+    private static final int MAX_LISTINGS = 2;
     private static final long RETRY_MILLIS = 200;
     /** One poll may fail because this node paused, and the sweep that follows a lost member is dear. */
     private static final int FAILURES_UNTIL_LOST = 3;
@@ -166,7 +166,7 @@ final class JournalFeed {
     private void sendSubscriptions() {
         List<Subscribing> batch = new ArrayList<>();
         int characters = 0;
-        while (characters < MOST_CHARACTERS && !subscribing.isEmpty()) {
+        while (characters < MAX_CHARACTERS && !subscribing.isEmpty()) {
             characters +=
                     FILTER_CHARACTERS + subscribing.element().filter().prefix().length();
             batch.add(subscribing.remove());
@@ -213,7 +213,7 @@ final class JournalFeed {
     }
 
     private void nextListing() {
-        if (runningListings < MOST_LISTINGS && !listings.isEmpty()) {
+        if (runningListings < MAX_LISTINGS && !listings.isEmpty()) {
             runningListings++;
             listings.remove().complete();
         }

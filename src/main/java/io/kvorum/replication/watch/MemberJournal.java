@@ -42,7 +42,7 @@ public final class MemberJournal {
     private static final int PAGE_KEYS = 2_048;
     private static final int PAGE_BYTES = 1 << 20;
     /** A follower that has missed more gets all keys. */
-    private static final int MOST_REPLAYED = 10_000;
+    private static final int MAX_REPLAYED = 10_000;
     /** Notices leave it to the asker's clock what has ended. */
     private static final long BEFORE_ALL_ENDS = 0;
 
@@ -184,7 +184,7 @@ public final class MemberJournal {
         return findExpired(request, keys).map(found -> {
             Optional<List<String>> changed = changedSince(request);
             changed.ifPresent(keys::addAll);
-            return changed.isEmpty() || keys.size() > MOST_REPLAYED
+            return changed.isEmpty() || keys.size() > MAX_REPLAYED
                     ? Replayed.GAP
                     : new Replayed(true, List.copyOf(keys));
         });
@@ -220,7 +220,7 @@ public final class MemberJournal {
                                     .anyMatch(value -> value.expiresMillis() <= request.nowMillis()))
                             .map(ListedKey::key)
                             .forEach(keys::add);
-                    if (page.upTo() == null || keys.size() > MOST_REPLAYED) {
+                    if (page.upTo() == null || keys.size() > MAX_REPLAYED) {
                         found.complete();
                     } else {
                         ports.scheduler().after(1, () -> findExpired(request, page.upTo(), keys, found));

@@ -12,7 +12,7 @@ import java.util.Queue;
  * view's events.
  */
 final class ReadScheduler {
-    private static final int MOST_RUNNING = 128;
+    private static final int MAX_RUNNING = 128;
 
     private final Scheduler scheduler;
     private final Map<View, Queue<DirtyKey>> waiting = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ final class ReadScheduler {
 
     /** Not at once: the other members' notices of the same write mostly arrive in this turn of the loop. */
     private void beginSoon() {
-        if (!scheduled && running < MOST_RUNNING && !waiting.isEmpty()) {
+        if (!scheduled && running < MAX_RUNNING && !waiting.isEmpty()) {
             scheduled = true;
             scheduler.soon(this::begin);
         }
@@ -50,7 +50,7 @@ final class ReadScheduler {
 
     private void begin() {
         // Reads that end at once must not keep this turn of the loop going.
-        for (int room = MOST_RUNNING - running; room > 0 && !waiting.isEmpty(); room--) {
+        for (int room = MAX_RUNNING - running; room > 0 && !waiting.isEmpty(); room--) {
             running++;
             if (!next().begin()) {
                 running--;

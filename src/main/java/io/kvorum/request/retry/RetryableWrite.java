@@ -18,13 +18,13 @@ import java.util.Set;
 /** One write of a client, through all its attempts. Not thread-safe. */
 public final class RetryableWrite {
     /** A healthy node can pause for about this long. */
-    public static final long LEAST_WINDOW_MILLIS = 100;
+    public static final long MIN_WINDOW_MILLIS = 100;
 
     /** After so many refused ids, something keeps all ids from working, and the write goes without one. */
-    private static final int MOST_REFUSED_IDS = 3;
+    private static final int MAX_REFUSED_IDS = 3;
 
-    private static final int MOST_DOUBLINGS = 2;
-    private static final long MOST_WIDENED_MILLIS = 2_000;
+    private static final int MAX_DOUBLINGS = 2;
+    private static final long MAX_WIDENED_MILLIS = 2_000;
     /** A round stores these refusals in a receipt, unless the attempt was the first. */
     private static final Set<FailureCode> VERDICTS = EnumSet.of(
             FailureCode.PRECONDITION_FAILED, FailureCode.NOT_FOUND, FailureCode.NOT_A_NUMBER, FailureCode.OVERFLOW);
@@ -52,7 +52,7 @@ public final class RetryableWrite {
 
     private boolean ended;
     private int refusedIds;
-    private long leastWindowMillis = LEAST_WINDOW_MILLIS;
+    private long minWindowMillis = MIN_WINDOW_MILLIS;
 
     /** What follows from a failed attempt. */
     public enum Next {
@@ -126,7 +126,7 @@ public final class RetryableWrite {
         }
         synchronized (ids) {
             if (doubtful == 0) {
-                id = refusedIds >= MOST_REFUSED_IDS || !ids.knowsTime() ? null : ids.newId();
+                id = refusedIds >= MAX_REFUSED_IDS || !ids.knowsTime() ? null : ids.newId();
                 calls.setBirth(call, id == null ? null : id.birth());
             }
             return id == null ? RequestOptions.NONE : fields(patienceMillis);
@@ -135,7 +135,7 @@ public final class RetryableWrite {
 
     private RequestOptions fields(long patienceMillis) {
         HybridTimestamp from = doubtful == 0 || !plain ? id.birth() : ids.tick().max(notBefore);
-        long length = Math.max(leastWindowMillis, patienceMillis << Math.min(doubtful, MOST_DOUBLINGS));
+        long length = Math.max(minWindowMillis, patienceMillis << Math.min(doubtful, MAX_DOUBLINGS));
         HybridTimestamp to = HybridTimestamp.ofMillis(from.millis() + length);
         window = plain ? new Window(from, to) : null;
         return RequestOptions.NONE
@@ -215,10 +215,10 @@ public final class RetryableWrite {
         awaited = false;
         if (id != null && (code == FailureCode.ID_TOO_OLD || code == FailureCode.CLOCK_SKEW)) {
             widenWindow();
-            return ++refusedIds <= MOST_REFUSED_IDS ? Next.RESEND : Next.RETRY;
+            return ++refusedIds <= MAX_REFUSED_IDS ? Next.RESEND : Next.RETRY;
         }
         if (id != null && doubtful == 0 && (code == FailureCode.NEEDS_LWW || code == FailureCode.LEVEL_NOT_REACHED)) {
-            refusedIds = MOST_REFUSED_IDS;
+            refusedIds = MAX_REFUSED_IDS;
             return Next.RESEND;
         }
         if (code.retryable()) {
@@ -233,7 +233,7 @@ public final class RetryableWrite {
         if (window != null) {
             long needed = Math.max(window.to().millis(), ids.nowMillis())
                     - window.from().millis();
-            leastWindowMillis = Math.min(MOST_WIDENED_MILLIS, 2 * needed);
+            minWindowMillis = Math.min(MAX_WIDENED_MILLIS, 2 * needed);
         }
     }
 

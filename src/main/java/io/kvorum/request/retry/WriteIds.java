@@ -43,7 +43,7 @@ public final class WriteIds {
         long earliest = clusterMillis - millis(nanoTime.getAsLong());
         long latest = clusterMillis - millis(sentNanos);
         originMillis = knowsTime ? Math.max(earliest, Math.min(originMillis, latest)) : earliest;
-        if (!knowsTime || last.millis() - nowMillis() > Attempt.MOST_AHEAD_MILLIS) {
+        if (!knowsTime || last.millis() - nowMillis() > Attempt.MAX_AHEAD_MILLIS) {
             // After the cluster's clocks were set back, births could repeat under the old name.
             name = Long.toUnsignedString(random.getAsLong(), Character.MAX_RADIX);
             last = HybridTimestamp.ZERO;

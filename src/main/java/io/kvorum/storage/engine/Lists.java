@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * a queue would never empty while clients keep listing. Used on the owner's loop.
  */
 final class Lists {
-    private static final int MOST_WAITING = 1_000;
+    private static final int MAX_WAITING = 1_000;
     /** Tasks that follow at once would run before the loop looks at its sockets again. */
     private static final int PAUSE_MILLIS = 1;
 
@@ -42,10 +42,10 @@ final class Lists {
      * @throws KvorumException OVERLOADED when too many wait
      */
     void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
-        if (waiting.size() == MOST_WAITING) {
+        if (waiting.size() == MAX_WAITING) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "A replica already has " + MOST_WAITING + " list requests queued. Try again later");
+                    "A replica already has " + MAX_WAITING + " list requests queued. Try again later");
         }
         waiting.add(new Waiting(list, done));
         if (waiting.size() == 1) {

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  */
 final class Snapshots {
     /** An eighth of the store. */
-    private static final int MOST_REMOVED = 8;
+    private static final int MAX_REMOVED = 8;
     /** Each snapshot begins a segment with a megabyte of padding, which is this part of the default length. Smaller changes wait. */
-    private static final int LEAST_PART_OF_SEGMENT = 64;
+    private static final int MIN_PART_OF_SEGMENT = 64;
 
     private final StorageSettings settings;
     private final Store store;
@@ -109,7 +109,7 @@ final class Snapshots {
      */
     boolean isOneUrgent() {
         if (settings.engine() == EngineType.DISK) {
-            boolean freesRoom = logBytes >= settings.segmentBytes() / LEAST_PART_OF_SEGMENT && isRoomRunningOut();
+            boolean freesRoom = logBytes >= settings.segmentBytes() / MIN_PART_OF_SEGMENT && isRoomRunningOut();
             return (logBytes >= settings.segmentBytes() || freesRoom) && isAnythingNew();
         }
         long twiceRemoved = 2 * removedMemory();
@@ -124,8 +124,8 @@ final class Snapshots {
     }
 
     private boolean isOneDue() {
-        long changed = Math.max(logBytes, removedBytes() * MOST_REMOVED);
-        long cost = Math.max(SnapshotContent.bytes(store), settings.segmentBytes() / LEAST_PART_OF_SEGMENT);
+        long changed = Math.max(logBytes, removedBytes() * MAX_REMOVED);
+        long cost = Math.max(SnapshotContent.bytes(store), settings.segmentBytes() / MIN_PART_OF_SEGMENT);
         return isAnythingNew() && (changed >= cost || isRoomRunningOut());
     }
 

@@ -24,7 +24,7 @@ public final class Journal {
     private static final long SUBSCRIPTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RECORDING_NANOS = TimeUnit.MINUTES.toNanos(10);
-    private static final int MOST_SUBSCRIBERS = 4_096;
+    private static final int MAX_SUBSCRIBERS = 4_096;
     private static final int PAGE_KEYS = 4_096;
 
     /** Estimates of the heap beside the text of the key or prefix. */
@@ -190,10 +190,10 @@ public final class Journal {
     }
 
     private Subscriber subscriber(String node) {
-        if (subscribers.size() == MOST_SUBSCRIBERS && !subscribers.containsKey(node)) {
+        if (subscribers.size() == MAX_SUBSCRIBERS && !subscribers.containsKey(node)) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "A replica has reached its limit of " + MOST_SUBSCRIBERS + " watch subscribers. Try again later");
+                    "A replica has reached its limit of " + MAX_SUBSCRIBERS + " watch subscribers. Try again later");
         }
         Subscriber subscriber = subscribers.computeIfAbsent(node, Subscriber::new);
         subscriber.seenNanos = clock.nanoTime();

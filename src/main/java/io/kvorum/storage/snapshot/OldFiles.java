@@ -18,9 +18,9 @@ import java.util.function.Consumer;
  * goes with the process. Any of the segments may be left: the snapshot in place holds what is in all of them.
  */
 public final class OldFiles {
-    private static final long MOST_AT_ONCE = 1 << 20;
+    private static final long MAX_AT_ONCE = 1 << 20;
     /** A small file too goes in so many steps. */
-    private static final int LEAST_PIECES = 8;
+    private static final int MIN_PIECES = 8;
 
     private final Disk disk;
     private final PacedBackground background;
@@ -149,7 +149,7 @@ public final class OldFiles {
             }
             long length = file.size();
             if (piece == 0) {
-                piece = Math.max(1, Math.min(MOST_AT_ONCE, length / LEAST_PIECES));
+                piece = Math.max(1, Math.min(MAX_AT_ONCE, length / MIN_PIECES));
             }
             if (length > piece) {
                 file.truncate(length - piece);

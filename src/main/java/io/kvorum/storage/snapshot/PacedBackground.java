@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 final class PacedBackground {
     private static final int PAUSES = 2;
     /** A disk that hangs does not make the work hang for longer still. */
-    private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Background background;
     private final Scheduler scheduler;
@@ -48,7 +48,7 @@ final class PacedBackground {
             return;
         }
         long begunNanos = clock.nanoTime();
-        owedNanos = Math.max(-MOST_NANOS, owedNanos - (begunNanos - endedNanos));
+        owedNanos = Math.max(-MAX_NANOS, owedNanos - (begunNanos - endedNanos));
         background.run(piece, done -> ended(begunNanos, () -> next.accept(done), failed), failed);
     }
 
@@ -58,7 +58,7 @@ final class PacedBackground {
             return;
         }
         endedNanos = clock.nanoTime();
-        owedNanos = Math.min(MOST_NANOS, owedNanos + PAUSES * (endedNanos - begunNanos));
+        owedNanos = Math.min(MAX_NANOS, owedNanos + PAUSES * (endedNanos - begunNanos));
         long commit = commits.getAsLong();
         if (commit == commitsBefore) {
             owedNanos = 0;

@@ -3,7 +3,7 @@ package io.kvorum.storage.space;
 /** Decides when rewriting a whole table is worth the room that it frees. */
 final class FullCompactions {
     /** A compaction that gains this part of the table costs at most so many times what was deleted. */
-    private static final int LEAST_FREED_PART = 20;
+    private static final int MIN_FREED_PART = 20;
 
     /** Before a smaller gain, the disk rests so many times as long as the last compaction took. */
     private static final int RESTS = 20;
@@ -20,8 +20,8 @@ final class FullCompactions {
      */
     boolean isWorthwhile(long freedBytes, long tableBytes, long roomBytes, long nowNanos) {
         boolean mayRepeat = freedBytes > 2 * lastFreedBytes || nowNanos - endedNanos >= RESTS * lastNanos;
-        return freedBytes >= TableGuard.LEAST_FREED_BYTES
-                && (freedBytes >= tableBytes / LEAST_FREED_PART || (freedBytes >= roomBytes && mayRepeat));
+        return freedBytes >= TableGuard.MIN_FREED_BYTES
+                && (freedBytes >= tableBytes / MIN_FREED_PART || (freedBytes >= roomBytes && mayRepeat));
     }
 
     void ended(long freedBytes, long begunNanos, long nowNanos) {

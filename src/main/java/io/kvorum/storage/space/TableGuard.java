@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 public final class TableGuard {
     public static final long RETRY_MILLIS = 1_000;
     public static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
-    public static final int LEAST_FREED_BYTES = 1 << 20;
+    public static final int MIN_FREED_BYTES = 1 << 20;
     /** A compaction waits for the end of a wave of deletes, but no longer than so many checks. */
-    private static final int MOST_WAITS = 60;
+    private static final int MAX_WAITS = 60;
 
     private static final long UPGRADE_PAUSE_MILLIS = 20;
 
@@ -171,7 +171,7 @@ public final class TableGuard {
         lastShrunkBytes = shrunk;
         long begunNanos = ports.clock().nanoTime();
         boolean isWorthwhile = compactions.isWorthwhile(shrunk, store.bytes(), roomBytes(), begunNanos);
-        if (compacting || !isWorthwhile || (isShrinking && ++waits < MOST_WAITS)) {
+        if (compacting || !isWorthwhile || (isShrinking && ++waits < MAX_WAITS)) {
             return;
         }
         waits = 0;

@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class KeyBlock {
     /** One with more bytes is to be split. */
-    static final int MOST = 2 * 1024;
+    static final int MAX = 2 * 1024;
 
     /** Room for keys to come, so that not every one of them has the entries copied. */
     private static final int SPARE = 256;

@@ -54,7 +54,7 @@ final class KeyIndex {
         KeyBlock block = blocks[at];
         memory -= block.memory();
         block.add(key);
-        if (block.end() > KeyBlock.MOST) {
+        if (block.end() > KeyBlock.MAX) {
             insert(at + 1, block.split());
         }
         memory += block.memory();
@@ -92,7 +92,7 @@ final class KeyIndex {
 
     /** Makes one of a block and the next when they have few keys. */
     private void join(int at) {
-        if (at + 1 < count && blocks[at].end() + blocks[at + 1].end() < KeyBlock.MOST / 2) {
+        if (at + 1 < count && blocks[at].end() + blocks[at + 1].end() < KeyBlock.MAX / 2) {
             memory -= blocks[at].memory();
             blocks[at].join(blocks[at + 1]);
             memory += blocks[at].memory();

@@ -16,7 +16,7 @@ final class KeyIndexBuild {
     /** Keys of the first step of each kind: it runs before the JVM has compiled what it does. Each has twice as many as the last. */
     private static final int FIRST = 256;
 
-    private static final int MOST = 4_096;
+    private static final int MAX = 4_096;
 
     private final KeyTable table;
     private int atOnce = FIRST;
@@ -52,10 +52,10 @@ final class KeyIndexBuild {
     KeyIndex next() {
         if (parts < KeyTable.PARTS) {
             sortSome();
-            atOnce = parts < KeyTable.PARTS ? Math.min(MOST, 2 * atOnce) : FIRST;
+            atOnce = parts < KeyTable.PARTS ? Math.min(MAX, 2 * atOnce) : FIRST;
         } else if (index == null) {
             mergeSome();
-            atOnce = Math.min(MOST, 2 * atOnce);
+            atOnce = Math.min(MAX, 2 * atOnce);
         } else {
             followSome();
             return followed == changed.size() ? index : null;

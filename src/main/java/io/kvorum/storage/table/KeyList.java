@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
  */
 final class KeyList {
     /** Keys that one page looks at: some may not be live any more. */
-    private static final int MOST_LOOKED_AT = 4_096;
+    private static final int MAX_LOOKED_AT = 4_096;
 
     /** A seek reads half a block of the index, which takes about as long as a look at so many keys. */
     private static final int LOOKS_PER_SEEK = 4;
@@ -28,7 +28,7 @@ final class KeyList {
     private static final int ENTRY_BYTES = 8;
 
     private final KeyTable table;
-    private final long mostBytes;
+    private final long memoryBytes;
     private final int slabLength;
     private final ToLongFunction<Packed> hashOfDots;
     /** At most one of them is there. */
@@ -42,7 +42,7 @@ final class KeyList {
      */
     KeyList(KeyTable table, MemorySettings memory, ToLongFunction<Packed> hashOfDots) {
         this.table = table;
-        this.mostBytes = memory.recordBytes();
+        this.memoryBytes = memory.recordBytes();
         this.slabLength = Slabs.fullLength(memory);
         this.hashOfDots = hashOfDots;
     }
@@ -76,7 +76,7 @@ final class KeyList {
             return 0;
         }
         long taken = index != null ? index.memory() : build.memory();
-        if (taken >= mostBytes - table.claimedBytes()) {
+        if (taken >= memoryBytes - table.claimedBytes()) {
             index = null;
             build = null;
             return 0;
@@ -107,7 +107,8 @@ final class KeyList {
                 sample[1] += record.utf8().length + ENTRY_BYTES;
             });
         }
-        return sample[0] == 0 || indexes * sample[1] / sample[0] * table.liveKeys() < mostBytes - table.claimedBytes();
+        return sample[0] == 0
+                || indexes * sample[1] / sample[0] * table.liveKeys() < memoryBytes - table.claimedBytes();
     }
 
     /** One list, which yields null until it has its page. */
@@ -152,7 +153,7 @@ final class KeyList {
                     // Slabs of runs stay until the index is whole.
                     build = new KeyIndexBuild(table, hasRoom(2) ? slabLength : 0);
                 } else {
-                    search = new KeySearch(table, this::isWanted, MOST_LOOKED_AT + 1);
+                    search = new KeySearch(table, this::isWanted, MAX_LOOKED_AT + 1);
                 }
             }
             if (search != null) {
@@ -200,7 +201,7 @@ final class KeyList {
             int looked = 0;
             Supplier<byte[]> keys = first;
             for (byte[] key = keys.get(); key != null; key = keys.get()) {
-                boolean isFull = listed.size() == maxKeys || looked >= MOST_LOOKED_AT;
+                boolean isFull = listed.size() == maxKeys || looked >= MAX_LOOKED_AT;
                 if (isFull || (!listed.isEmpty() && bytes + key.length > maxBytes)) {
                     return new KeyPage(listed, new String(last, StandardCharsets.UTF_8));
                 }

@@ -10,9 +10,9 @@ import java.util.Map;
  */
 final class LargeDigests {
     /** A shorter record is hashed in about the time that keeping its digest takes. */
-    private static final int LEAST_BYTES = 8 * 1024;
+    private static final int MIN_BYTES = 8 * 1024;
 
-    private static final int MOST = 2_048;
+    private static final int MAX = 2_048;
 
     private final Packer packer;
     private final Map<String, RecordDigest> known = new LinkedHashMap<>(16, 0.75f, true);
@@ -23,11 +23,11 @@ final class LargeDigests {
 
     /** @param packed what the store holds of the key now */
     RecordDigest of(String key, Packed packed) {
-        if (packed.length() < LEAST_BYTES) {
+        if (packed.length() < MIN_BYTES) {
             return packer.digest(packed);
         }
         RecordDigest digest = known.computeIfAbsent(key, absent -> packer.digest(packed));
-        if (known.size() > MOST) {
+        if (known.size() > MAX) {
             known.remove(known.keySet().iterator().next());
         }
         return digest;

@@ -33,7 +33,7 @@ final class Slabs {
     /** Of the number of grains before a record. */
     private static final int PLACE_BITS = 20;
 
-    private static final int MOST_SLABS = 1 << (LOCATION_BITS - PLACE_BITS);
+    private static final int MAX_SLABS = 1 << (LOCATION_BITS - PLACE_BITS);
     static final int USUAL = 1 << 20;
     private static final int LONGEST = GRAIN << PLACE_BITS;
     /** More than the header of an array. */
@@ -139,7 +139,7 @@ final class Slabs {
 
     private int opened(int length) {
         int number = freeNumbers.isEmpty() ? numbers++ : freeNumbers.pop();
-        Invariant.check(number < MOST_SLABS, "a slab number within the limit", () -> "slab " + number);
+        Invariant.check(number < MAX_SLABS, "a slab number within the limit", () -> "slab " + number);
         if (number == slabs.length) {
             slabs = Arrays.copyOf(slabs, 2 * number);
             used = Arrays.copyOf(used, 2 * number);

@@ -7,10 +7,10 @@ import java.util.List;
 /** Puts keys that come in ascending order into blocks. */
 final class SortedKeys {
     /** Leaves room, so that not each of them is split by the first key that is added. */
-    private static final int FULL = KeyBlock.MOST / 4 * 3;
+    private static final int FULL = KeyBlock.MAX / 4 * 3;
 
     private final List<KeyBlock> blocks = new ArrayList<>();
-    private final KeyWriter open = new KeyWriter(KeyBlock.MOST);
+    private final KeyWriter open = new KeyWriter(KeyBlock.MAX);
     private byte[] last;
     private long memory;
 

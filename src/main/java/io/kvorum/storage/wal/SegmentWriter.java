@@ -160,7 +160,7 @@ public final class SegmentWriter {
         return broken == null
                 && settings.fsync() == FsyncPolicy.ALWAYS
                 && file.canOverwrite()
-                && most <= DiskFile.MOST_OVERWRITTEN
+                && most <= DiskFile.MAX_OVERWRITTEN
                 && offset + most <= Math.min(fileEnd, fullAt);
     }
 

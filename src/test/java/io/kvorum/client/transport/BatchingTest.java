@@ -372,7 +372,7 @@ class BatchingTest {
         for (int round = 0; round < 2; round++) {
             largest.set(0);
             Promise<Object> ended = Promise.promise();
-            vertx.runOnContext(now -> Future.all(IntStream.range(0, Outbox.MOST_CALLS)
+            vertx.runOnContext(now -> Future.all(IntStream.range(0, Outbox.MAX_CALLS)
                             .mapToObj(i -> call.apply("k" + i))
                             .toList())
                     .onComplete(ended::complete, ended::fail));
@@ -384,12 +384,12 @@ class BatchingTest {
     @Test
     void a_batch_is_limited_in_calls_and_in_bytes() {
         hold();
-        IntStream.range(0, Outbox.MOST_CALLS).forEach(i -> client.get("k" + i));
+        IntStream.range(0, Outbox.MAX_CALLS).forEach(i -> client.get("k" + i));
         IntStream.range(0, 20).forEach(i -> client.put("k" + i, "x".repeat(8000)));
         client.get("last");
         HttpServerRequest batch = release();
         List<String> keys = keys(batch);
-        assertThat(keys).hasSize(Outbox.MOST_CALLS);
+        assertThat(keys).hasSize(Outbox.MAX_CALLS);
         batch.response()
                 .end(IntStream.range(0, keys.size())
                         .mapToObj(i -> done(i + 1, keys.get(i)))

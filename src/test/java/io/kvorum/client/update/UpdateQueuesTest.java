@@ -197,7 +197,7 @@ class UpdateQueuesTest {
     void only_so_many_wait_and_other_keys_go_on() {
         Supplier<Future<Update.Turn>> take = () -> queues.take("k", LONG.toMillis(), LONG.toMillis());
         Update.Turn first = await(take.get());
-        List<Future<Update.Turn>> waiting = onContext(() -> IntStream.range(0, UpdateQueues.MOST_WAITING)
+        List<Future<Update.Turn>> waiting = onContext(() -> IntStream.range(0, UpdateQueues.MAX_WAITING)
                 .mapToObj(i -> take.get())
                 .toList());
 

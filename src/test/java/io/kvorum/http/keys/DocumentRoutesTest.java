@@ -130,7 +130,7 @@ class DocumentRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {DetachedForm.ACCEPT, DetachedForm.TYPE + ",application/json"})
     void a_large_value_follows_its_answer_for_a_client_that_names_that_form(String accept) {
-        String document = "[\n\"" + "x".repeat(DetachedForm.LEAST_BYTES) + "\"]";
+        String document = "[\n\"" + "x".repeat(DetachedForm.MIN_BYTES) + "\"]";
         held = Value.json(document);
         String inJson = api.send("GET", "/kv/k", "Accept", "application/*").text();
         RawHttp.Answer detached = api.send("GET", "/kv/k", "Accept", accept);

@@ -169,7 +169,7 @@ class ListRoutesTest {
     @Test
     void a_stream_waits_for_a_slow_reader_and_ends_when_he_goes() {
         int pageBytes = 1 << 20;
-        int mostAhead = 32;
+        int maxAhead = 32;
         AtomicInteger made = new AtomicInteger();
         ListEntry large = ListEntry.of("k", ApiFixture.text("v".repeat(pageBytes)), true);
         listWith(request -> {
@@ -179,9 +179,9 @@ class ListRoutesTest {
         });
         try (RawHttp http = stream("values=true")) {
             http.readHead();
-            for (int read = 0; read < 3 * mostAhead; read++) {
+            for (int read = 0; read < 3 * maxAhead; read++) {
                 assertThat(chunk(http)).hasSizeGreaterThan(pageBytes);
-                assertThat(made.get() - read).isLessThan(mostAhead);
+                assertThat(made.get() - read).isLessThan(maxAhead);
             }
         }
         await().until(() ->

@@ -77,15 +77,15 @@ class DifferingBucketsTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 3", "30000, 50000000, 2, 5", "400000, 50000000, 125, 12"})
-    void few_scans_leave_few_records_for_each_missed_write(int writes, int keys, long mostPerWrite, int mostScans) {
+    void few_scans_leave_few_records_for_each_missed_write(int writes, int keys, long maxPerWrite, int maxScans) {
         miss(writes, keys);
 
         KeyRanges found = narrowed(this::answer).result();
 
         assertThat(Arrays.stream(missed).filter(found::contains).count()).isEqualTo(writes);
-        assertThat(keysIn(found)).isLessThanOrEqualTo(mostPerWrite * writes);
+        assertThat(keysIn(found)).isLessThanOrEqualTo(maxPerWrite * writes);
         assertThat(found.count()).isLessThanOrEqualTo(Buckets.MAX_COUNT);
-        assertThat(begun).isLessThanOrEqualTo(mostScans);
+        assertThat(begun).isLessThanOrEqualTo(maxScans);
     }
 
     @Test

@@ -31,7 +31,7 @@ import java.util.function.BiConsumer;
  */
 final class SimRetries {
     private static final long MILLI = 1_000_000;
-    private static final int MOST_ATTEMPTS = 5;
+    private static final int MAX_ATTEMPTS = 5;
     private static final long PATIENCE_MILLIS = 100;
     /** Up to about 16 seconds, which outlasts a move, and the purge of a reserved key. */
     private static final int DELAY_BITS = 15;
@@ -122,7 +122,7 @@ final class SimRetries {
             if (repeats) {
                 cluster.coverage().count(request.needsPaxos() ? "conditional write repeated" : "plain write repeated");
             }
-            boolean mayHedge = write.canRepeat() && number < MOST_ATTEMPTS;
+            boolean mayHedge = write.canRepeat() && number < MAX_ATTEMPTS;
             int mishap = mayHedge ? random.nextInt(12) : -1;
             if (mishap == 0) {
                 cluster.time()
@@ -212,7 +212,7 @@ final class SimRetries {
             RetryableWrite.Next next = write.failed(known.code(), Attempt.isRepeatable(known));
             if (next == RetryableWrite.Next.RESEND) {
                 sendWhenDue(node);
-            } else if (next == RetryableWrite.Next.RETRY && attempts < MOST_ATTEMPTS) {
+            } else if (next == RetryableWrite.Next.RETRY && attempts < MAX_ATTEMPTS) {
                 sendWhenDue(cluster.anyCalled(random));
             } else {
                 end(node, next == RetryableWrite.Next.FAIL || !write.isInDoubt() ? answer : unknown());

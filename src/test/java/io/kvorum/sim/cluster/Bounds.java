@@ -33,13 +33,13 @@ final class Bounds {
             return;
         }
         int peers = cluster.nodes().size() - 1;
-        int mostCalls = peers * WAITING_BATCHES * cluster.settings().batchRecords();
+        int maxCalls = peers * WAITING_BATCHES * cluster.settings().batchRecords();
         require(
-                coordinator.peers().waiting() <= mostCalls,
+                coordinator.peers().waiting() <= maxCalls,
                 node.id() + " has " + coordinator.peers().waiting() + " calls waiting");
         for (SimFront front : process.fronts()) {
             require(
-                    front.waitingForPeers() <= mostCalls,
+                    front.waitingForPeers() <= maxCalls,
                     node.id() + " has " + front.waitingForPeers() + " calls waiting on a front loop");
         }
         lookAtMemory(node, process.storage());

@@ -12,7 +12,7 @@ public final class LostVotes {
     /** Nodes that lost their disk since all members last had all their votes. */
     private final Set<String> lost = new TreeSet<>();
 
-    private int mostLost;
+    private int maxLost;
     private boolean hadVoters;
     private boolean firstListSpoilt;
 
@@ -34,7 +34,7 @@ public final class LostVotes {
 
     void lostDisk(String node) {
         lost.add(node);
-        mostLost = Math.max(mostLost, lost.size());
+        maxLost = Math.max(maxLost, lost.size());
         firstListSpoilt |= !hadVoters;
     }
 
@@ -50,12 +50,12 @@ public final class LostVotes {
 
     /** Whether the first voter list may have lacked a member, or a key the majority of its replicas. */
     public boolean mayNeedConfirmation() {
-        return firstListSpoilt || cluster.judgedQuorum().n() - mostLost < majority();
+        return firstListSpoilt || cluster.judgedQuorum().n() - maxLost < majority();
     }
 
     /** Whether all replicas may be gone that took some round's write. */
     public boolean mayHaveLostWrites() {
-        return mostLost >= majority();
+        return maxLost >= majority();
     }
 
     private int majority() {

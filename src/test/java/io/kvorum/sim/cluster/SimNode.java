@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 /** A machine with a disk and a clock, on which a node lives one life after the other. */
 public final class SimNode {
     private static final long RETRY_MILLIS = 700;
-    private static final long LEAST_DISK_NANOS = 20_000;
+    private static final long MIN_DISK_NANOS = 20_000;
     private static final int USUAL_DISK_NANOS = 300_000;
     private static final int LOG_SPACE_BYTES = 1024;
     /** One of so many is refused. */
@@ -239,7 +239,7 @@ public final class SimNode {
     }
 
     private long diskNanos() {
-        long usual = LEAST_DISK_NANOS + random.nextInt(USUAL_DISK_NANOS);
+        long usual = MIN_DISK_NANOS + random.nextInt(USUAL_DISK_NANOS);
         return extraDiskNanos == 0 ? usual : usual + (long) (random.nextDouble() * extraDiskNanos);
     }
 

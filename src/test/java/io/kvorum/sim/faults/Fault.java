@@ -67,14 +67,14 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
         CLOCK_HOURS_OFF
     }
 
-    private static final int MOST = 14;
+    private static final int MAX = 14;
     private static final int WRONG_CLOCKS = 4;
-    private static final int MOST_LOST_DISKS = 2;
+    private static final int MAX_LOST_DISKS = 2;
 
     /** Faults for a run of about this length. */
     public static List<Fault> draw(Random random, SimSettings settings, long lengthMillis) {
         Kind[] kinds = EnumSet.range(Kind.LOSS, Kind.LEAVE).toArray(Kind[]::new);
-        return draw(random, settings, lengthMillis, random.nextInt(MOST + 1), kinds);
+        return draw(random, settings, lengthMillis, random.nextInt(MAX + 1), kinds);
     }
 
     /**
@@ -114,7 +114,7 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
         faults.removeIf(fault -> fault.kind == Kind.OLD_DISK);
         faults.removeAll(faults.stream()
                 .filter(fault -> fault.kind == Kind.EMPTY_DISK || fault.kind == Kind.BIT_FLIP)
-                .skip(MOST_LOST_DISKS)
+                .skip(MAX_LOST_DISKS)
                 .toList());
         return faults;
     }

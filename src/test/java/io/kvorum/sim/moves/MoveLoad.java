@@ -20,8 +20,8 @@ public final class MoveLoad {
     private static final int IDLE_FACTOR = 10;
 
     private static final int CALLS_OF_A_BURST = 6;
-    private static final long LEAST_GAP_NANOS = 2 * MILLI;
-    private static final int MOST_BURSTS = 40;
+    private static final long MIN_GAP_NANOS = 2 * MILLI;
+    private static final int MAX_BURSTS = 40;
     private static final int FOLLOWERS_COME_MILLIS = 1_000;
     private static final long WATCH_BYTES = 1 << 20;
 
@@ -106,7 +106,7 @@ public final class MoveLoad {
 
     void burst() {
         long now = cluster.time().nowNanos();
-        if (over || bursts == MOST_BURSTS || now - lastBurstNanos < LEAST_GAP_NANOS) {
+        if (over || bursts == MAX_BURSTS || now - lastBurstNanos < MIN_GAP_NANOS) {
             return;
         }
         bursts++;

@@ -29,7 +29,7 @@ final class MoveOperator {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final long AGAIN_NANOS = 500 * MILLI;
-    private static final int MOST_MEMBERS = 6;
+    private static final int MAX_MEMBERS = 6;
 
     private final SimCluster cluster;
     private final MoveScenario scenario;
@@ -87,7 +87,7 @@ final class MoveOperator {
     private void grow(Topology topology) {
         int members = topology.members().size();
         int least = members == 1 ? 2 : 1;
-        int count = Math.min(least + random.nextInt(4 - least), MOST_MEMBERS - members);
+        int count = Math.min(least + random.nextInt(4 - least), MAX_MEMBERS - members);
         if (count >= least && unused().size() >= count) {
             List<String> ids = startEmpty(count);
             goal = now -> now.memberIds().containsAll(ids);

@@ -33,8 +33,8 @@ final class MoveTraffic {
     private final List<String> wrongAnswers = new ArrayList<>();
     private long lastPut;
     private long lastAcknowledged;
-    private long leastCount;
-    private long mostCount;
+    private long minCount;
+    private long maxCount;
     private long epochs;
     private long changedMillis;
     private int turn;
@@ -116,13 +116,13 @@ final class MoveTraffic {
     }
 
     private Future<?> add() {
-        mostCount++;
+        maxCount++;
         return client.add(nextNode(), COUNTER).onSuccess(sum -> {
             long count = Long.parseLong(sum);
             require(
-                    count > leastCount && count <= mostCount,
-                    "counted " + count + " after " + leastCount + ", with " + mostCount + " adds");
-            leastCount = count;
+                    count > minCount && count <= maxCount,
+                    "counted " + count + " after " + minCount + ", with " + maxCount + " adds");
+            minCount = count;
         });
     }
 
@@ -151,7 +151,7 @@ final class MoveTraffic {
         }
         int at = members[members.length - 1];
         assertThat(client.get(at, PLAIN)).asLong().isBetween(lastAcknowledged, lastPut);
-        assertThat(client.get(at, COUNTER, MoveClient.LINEARIZABLE)).asLong().isBetween(leastCount, mostCount);
+        assertThat(client.get(at, COUNTER, MoveClient.LINEARIZABLE)).asLong().isBetween(minCount, maxCount);
         assertThat(client.keys(at).split(",")).containsAll(coldKeys);
     }
 

@@ -21,7 +21,7 @@ public final class RegisterLoad {
     private static final int LARGEST_BURST = 4;
     private static final long BURST_NANOS = 2 * MILLI;
     /** Nodes count whole milliseconds. */
-    private static final long LEAST_SLACK_MILLIS = 2;
+    private static final long MIN_SLACK_MILLIS = 2;
     /** A node that goes by the time of the others knows it no better than a ping can tell. */
     private static final long ROUND_TRIP_MILLIS = 200;
 
@@ -53,7 +53,7 @@ public final class RegisterLoad {
         this.random = random;
         this.client = new RegisterClient(cluster, random).repeatingWrites();
         boolean borrowedTime = faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_HOURS_OFF);
-        long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : LEAST_SLACK_MILLIS;
+        long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : MIN_SLACK_MILLIS;
         this.registers =
                 new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
         cluster.onReservedPurge(registers::purged);

@@ -117,7 +117,7 @@ public final class MirrorJudge {
                 && !write.how.conditional()
                 && shownBefore != null
                 && value.timestamp().compareTo(shownBefore) > 0
-                && write.endedNanos - write.beganNanos >= RetryableWrite.LEAST_WINDOW_MILLIS / 2 * MILLI;
+                && write.endedNanos - write.beganNanos >= RetryableWrite.MIN_WINDOW_MILLIS / 2 * MILLI;
         require(
                 goneNanos == null || isRepeat || (mayHaveExpired(write) && wasClockSetBackSince(write.beganNanos)),
                 Promise.EVENTS_NEVER_GO_BACK,

@@ -23,7 +23,7 @@ public record WatchPlan(
     /** The least holds one view without its values, and journals of eight keys. */
     private static final List<Long> WATCH_BYTES = List.of(8_192L, 12_000L, AMPLE_BYTES, AMPLE_BYTES);
 
-    private static final int MOST_NODES = 5;
+    private static final int MAX_NODES = 5;
     private static final int PLAIN_CALLS = 20;
     private static final int THINK_MILLIS = 2_000;
     private static final Set<Kind> BRING_BACK_OLD_RECORDS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
@@ -47,11 +47,11 @@ public record WatchPlan(
                 Kind.CUT_OFF,
                 Kind.KILL,
                 Kind.CLOCK_SKEW));
-        int mostLostDisks = losesWrites ? 2 : Math.min(1, settings.spec().w() - 1);
+        int maxLostDisks = losesWrites ? 2 : Math.min(1, settings.spec().w() - 1);
         faults.removeIf(fault -> !losesWrites && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
         faults.removeAll(faults.stream()
                 .filter(fault -> fault.kind() == Kind.EMPTY_DISK)
-                .skip(mostLostDisks)
+                .skip(maxLostDisks)
                 .toList());
         Upgrade upgrade = seed % 7 == 0 ? Upgrade.early(settings) : Upgrade.done(settings);
         return new WatchPlan(
@@ -61,7 +61,7 @@ public record WatchPlan(
     /** One client of other keys is left, whose pace sets the length of the run. */
     private static SimSettings settings(SimSettings drawn, boolean alone, boolean purges) {
         return new SimSettings(
-                alone ? 1 : Math.min(drawn.nodes(), MOST_NODES),
+                alone ? 1 : Math.min(drawn.nodes(), MAX_NODES),
                 alone ? 0 : drawn.spare(),
                 alone ? new QuorumSpec(1, 1, 1) : drawn.spec(),
                 drawn.policy(),

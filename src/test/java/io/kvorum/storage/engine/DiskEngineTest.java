@@ -210,7 +210,7 @@ class DiskEngineTest {
     void the_table_is_compacted_once_for_deletes_that_add_up_over_restarts() {
         StorageRig rig = start(disk, ON_DISK);
         for (String key : List.of("a", "b")) {
-            rig.put(key, "v".repeat(TableGuard.LEAST_FREED_BYTES * 2 / 3));
+            rig.put(key, "v".repeat(TableGuard.MIN_FREED_BYTES * 2 / 3));
         }
         List<Integer> compactions = new ArrayList<>();
         for (String key : List.of("a", "b", "c")) {

@@ -92,7 +92,7 @@ class KeyIndexTest {
                 before++;
                 hasNext = cursor.next();
             }
-            assertThat(before).isLessThan(KeyBlock.MOST);
+            assertThat(before).isLessThan(KeyBlock.MAX);
             assertThat(hasNext ? text(cursor.key()) : null)
                     .isEqualTo(model.ceiling(from) == null ? null : text(model.ceiling(from)));
         });

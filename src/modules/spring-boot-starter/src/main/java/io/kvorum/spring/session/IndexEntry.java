@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param timeout that of the session when the key was written
  */
 record IndexEntry(String principal, long nonce, Instant written, Duration timeout) {
-    private static final Duration LEAST_MARGIN = Duration.ofSeconds(10);
+    private static final Duration MIN_MARGIN = Duration.ofSeconds(10);
     private static final Duration GREATEST_MARGIN = Duration.ofHours(1);
 
     Optional<Duration> ttl() {
@@ -28,6 +28,6 @@ record IndexEntry(String principal, long nonce, Instant written, Duration timeou
     }
 
     Duration margin() {
-        return Collections.min(List.of(GREATEST_MARGIN, Collections.max(List.of(LEAST_MARGIN, timeout))));
+        return Collections.min(List.of(GREATEST_MARGIN, Collections.max(List.of(MIN_MARGIN, timeout))));
     }
 }
