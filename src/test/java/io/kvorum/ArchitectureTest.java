@@ -38,10 +38,10 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/** The rules that keep the ground floor pure and every file readable. Each package-info states its own. */
+/** The rules that keep the core pure and every file readable. Each package-info states its own. */
 class ArchitectureTest {
-    /** From the ground up: a room may import the ones before it, and no other. */
-    private static final List<String> ROOMS = List.of(
+    /** From the ground up: a package may import the ones before it, and no other. */
+    private static final List<String> PACKAGES = List.of(
             "failure",
             "text",
             "json",
@@ -68,8 +68,8 @@ class ArchitectureTest {
             "embed",
             "cli");
 
-    private static final List<String> PURE = ROOMS.subList(0, ROOMS.indexOf("replication"));
-    private static final List<String> DETERMINISTIC = ROOMS.subList(0, ROOMS.indexOf("replication") + 1);
+    private static final List<String> PURE = PACKAGES.subList(0, PACKAGES.indexOf("replication"));
+    private static final List<String> DETERMINISTIC = PACKAGES.subList(0, PACKAGES.indexOf("replication") + 1);
 
     private static final Set<String> FUTURES = Set.of(
             "io.vertx.core.AsyncResult",
@@ -98,8 +98,8 @@ class ArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.kvorum");
 
-    private static String[] packages(List<String> rooms) {
-        return rooms.stream().map(room -> "io.kvorum." + room + "..").toArray(String[]::new);
+    private static String[] packages(List<String> names) {
+        return names.stream().map(name -> "io.kvorum." + name + "..").toArray(String[]::new);
     }
 
     private static DescribedPredicate<JavaClass> named(String description, Pattern pattern) {
@@ -113,31 +113,31 @@ class ArchitectureTest {
     }
 
     @Test
-    void every_class_lives_in_a_room() {
+    void every_class_lives_in_a_known_package() {
         classes()
                 .that()
                 .doNotHaveSimpleName("package-info")
                 .should()
-                .resideInAnyPackage(packages(ROOMS))
+                .resideInAnyPackage(packages(PACKAGES))
                 .check(CLASSES);
     }
 
     @Test
-    void a_room_imports_only_the_rooms_before_it() {
-        for (int i = 0; i < ROOMS.size() - 1; i++) {
+    void a_package_imports_only_the_packages_before_it() {
+        for (int i = 0; i < PACKAGES.size() - 1; i++) {
             noClasses()
                     .that()
-                    .resideInAPackage("io.kvorum." + ROOMS.get(i) + "..")
+                    .resideInAPackage("io.kvorum." + PACKAGES.get(i) + "..")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage(packages(ROOMS.subList(i + 1, ROOMS.size())))
+                    .resideInAnyPackage(packages(PACKAGES.subList(i + 1, PACKAGES.size())))
                     .allowEmptyShould(true)
                     .check(CLASSES);
         }
     }
 
     @Test
-    void rooms_form_no_cycle() {
+    void top_level_packages_form_no_cycle() {
         slices().matching("io.kvorum.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
@@ -146,7 +146,7 @@ class ArchitectureTest {
      * results, which these use. Calls from that package into its subpackages therefore do not count.
      */
     @Test
-    void packages_inside_a_room_form_no_cycle() {
+    void subpackages_form_no_cycle() {
         slices().matching("io.kvorum.(**)")
                 .should()
                 .beFreeOfCycles()
@@ -295,7 +295,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void pure_rooms_know_nothing_of_vertx() {
+    void pure_packages_know_nothing_of_vertx() {
         noClasses()
                 .that()
                 .resideInAnyPackage(packages(PURE))
@@ -404,12 +404,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void every_room_states_its_rule() throws IOException {
-        for (Path room : sources().stream().map(Path::getParent).distinct().toList()) {
-            Path info = room.resolve("package-info.java");
+    void every_package_states_its_rule() throws IOException {
+        for (Path folder : sources().stream().map(Path::getParent).distinct().toList()) {
+            Path info = folder.resolve("package-info.java");
             assertThat(info).exists();
-            if (room.getParent().endsWith("io/kvorum")) {
-                assertThat(info).content().contains("Room rule:");
+            if (folder.getParent().endsWith("io/kvorum")) {
+                assertThat(info).content().contains("Package rule:");
             }
         }
     }

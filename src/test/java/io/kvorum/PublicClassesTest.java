@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 class PublicClassesTest {
     private static final String LIST = "classes";
 
-    /** The rooms whose public classes are all for applications. */
-    private static final String[] ROOMS = {
+    /** The packages whose public classes are all for applications. */
+    private static final String[] PACKAGES = {
         "io.kvorum.client", "io.kvorum.recipe", "io.kvorum.embed", "io.kvorum.failure"
     };
 
@@ -48,13 +48,13 @@ class PublicClassesTest {
 
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
-    /** All classes that applications may use: those of {@link #ROOMS}, the loader, and whatever these show. */
+    /** All classes that applications may use: those of {@link #PACKAGES}, the loader, and whatever these show. */
     private static Set<Class<?>> classes() {
         Deque<Class<?>> found = new ArrayDeque<>(List.of(ConfigLoader.class, ConfigException.class));
         new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.matches(IN_CLIENT_SUBPACKAGE))
-                .importPackages(ROOMS)
+                .importPackages(PACKAGES)
                 .forEach(type -> found.add(type.reflect()));
         Set<Class<?>> classes = new LinkedHashSet<>();
         while (!found.isEmpty()) {

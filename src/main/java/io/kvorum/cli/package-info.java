@@ -6,6 +6,6 @@
  *
  * <p>Exit statuses are those of {@code FailureCode.Exit}. A failure is one line on stderr, never a stack trace.
  *
- * <p>Room rule: Vert.x, and only to start and close the instance that the client commands or the server use.
+ * <p>Package rule: Vert.x, and only to start and close the instance that the client commands or the server use.
  */
 package io.kvorum.cli;

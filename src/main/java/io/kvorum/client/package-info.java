@@ -79,7 +79,7 @@
  * <p>{@code kvorum.<nodeId>.kv.watch} replies {@code {"follower"}}. Send that reply to {@code .watch.next} to
  * receive {@code {"events":[...],"last"}}, or to {@code .watch.close} to end the watch.
  *
- * <p>Room rule: Vert.x; imports {@code failure}, {@code version}, {@code port} with its clock from {@code runtime}, the
+ * <p>Package rule: Vert.x; imports {@code failure}, {@code version}, {@code port} with its clock from {@code runtime}, the
  * addresses in {@code bus}, the fields of {@code request}, the key ranges of {@code ring} and the backoff of {@code cluster}; nothing of the server.
  */
 package io.kvorum.client;

@@ -4,6 +4,6 @@
  * from reported outcomes whether a peer is worth a call now. {@link io.kvorum.cluster.ElectedLayout} is what the voters have decided
  * about N, W, R, zones and members; voter lists carry it, and the member list has a copy.
  *
- * <p>Room rule: pure; imports {@code failure}, {@code port} and {@code version}, and Jackson's streaming API.
+ * <p>Package rule: pure; imports {@code failure}, {@code port} and {@code version}, and Jackson's streaming API.
  */
 package io.kvorum.cluster;

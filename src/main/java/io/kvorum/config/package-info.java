@@ -7,7 +7,7 @@
  * and flags, the JSON Schema in {@code conf/} and the reference in {@code src/docs/reference/configuration.md} all
  * follow it, and tests hold them to it.
  *
- * <p>Room rule: of the rooms above, imports {@code failure}, {@code text} and the types that settings have, from {@code version},
+ * <p>Package rule: of the packages above, imports {@code failure}, {@code text} and the types that settings have, from {@code version},
  * {@code ring}, {@code cluster}, {@code storage} and {@code replication}; of Vert.x only {@code JsonObject} and {@code JsonArray}.
  * Reading a file is its only effect on the world, so load before an event loop waits for it.
  */

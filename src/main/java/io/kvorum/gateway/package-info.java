@@ -12,6 +12,6 @@
  * <p>A watch or a read that waits then gives up its place, and counts against {@link io.kvorum.gateway.FollowerLimit} instead.
  * {@link io.kvorum.gateway.WatchGateway} checks its rights again before each piece.
  *
- * <p>Room rule: knows no HTTP types, and alone checks rights to keys.
+ * <p>Package rule: knows no HTTP types, and alone checks rights to keys.
  */
 package io.kvorum.gateway;

@@ -6,7 +6,7 @@
  * <p>Three paths end in a key, which may hold any characters: they are matched on the raw request URI, where a library
  * would have resolved {@code ..} and {@code //} and two keys would have become one.
  *
- * <p>Room rule: knows HTTP, and asks the gateway for clients and the bus for nodes; decides nothing about quorums,
+ * <p>Package rule: knows HTTP, and asks the gateway for clients and the bus for nodes; decides nothing about quorums,
  * versions or storage. Runs on one event loop.
  */
 package io.kvorum.http;

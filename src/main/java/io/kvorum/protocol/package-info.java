@@ -19,6 +19,6 @@
  * <p>{@code peer} sends the requests and {@code http} answers them. Records and topologies have one encoding everywhere, in
  * {@code version} and {@code cluster}.
  *
- * <p>Room rule: turns values into bytes and back; calls nobody. Stateless, so callable from any thread.
+ * <p>Package rule: turns values into bytes and back; calls nobody. Stateless, so callable from any thread.
  */
 package io.kvorum.protocol;

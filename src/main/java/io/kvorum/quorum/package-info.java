@@ -7,6 +7,6 @@
  * <p>Compare etcd-io/raft {@code quorum/} for the three-valued verdict and riak_kv {@code riak_kv_get_core} for the tally
  * as a value.
  *
- * <p>Room rule: pure; imports {@code failure} and {@code version}.
+ * <p>Package rule: pure; imports {@code failure} and {@code version}.
  */
 package io.kvorum.quorum;

@@ -3,7 +3,7 @@ package io.kvorum.replication;
 import io.kvorum.cluster.Topology;
 import io.kvorum.ring.Ring;
 
-/** The entry class of a folder of this room. It wires its own parts, and passes these calls on to them. */
+/** The entry class of a folder of this package. It wires its own parts, and passes these calls on to them. */
 public interface Subsystem {
     /** Takes up what a stop interrupted; called once, before this node answers anybody. */
     void start(Topology inForce, Ring ring);

@@ -4,6 +4,6 @@
  * io.kvorum.request.RequestRules} checks it, {@link io.kvorum.request.AnswerJson} and {@link
  * io.kvorum.request.ProblemJson} write what comes back.
  *
- * <p>Room rule: pure; takes the limits of the configuration as values.
+ * <p>Package rule: pure; takes the limits of the configuration as values.
  */
 package io.kvorum.request;

@@ -7,6 +7,6 @@
  * <p>Source: DeCandia et al., "Dynamo" (2007), section 4.2 and strategy 1 of 6.2. All is computed from the node ids and zones, so
  * nodes that know the same members agree on every key without a word.
  *
- * <p>Room rule: pure; imports nothing of Kvorum.
+ * <p>Package rule: pure; imports nothing of Kvorum.
  */
 package io.kvorum.ring;

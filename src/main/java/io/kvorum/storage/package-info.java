@@ -14,7 +14,7 @@
  * end is a tear that nobody was promised, and damage anywhere else is corruption. The mark of a clean shutdown comes last
  * of all and proves the whole log.
  *
- * <p>Room rule: pure; imports {@code failure}, {@code port}, {@code ring} and {@code version}. Single-threaded: everything runs on
+ * <p>Package rule: pure; imports {@code failure}, {@code port}, {@code ring} and {@code version}. Single-threaded: everything runs on
  * the owner's loop except the work handed to {@link io.kvorum.port.Background}.
  */
 package io.kvorum.storage;

@@ -1,6 +1,6 @@
 /**
  * Formatting that the messages of several packages share.
  *
- * <p>Room rule: pure, imports nothing of Kvorum.
+ * <p>Package rule: pure, imports nothing of Kvorum.
  */
 package io.kvorum.text;

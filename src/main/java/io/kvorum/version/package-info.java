@@ -5,6 +5,6 @@
  *
  * <p>Sources: Preguiça et al., "Dotted Version Vectors" (2012); Kulkarni et al., "Logical Physical Clocks" (2014).
  *
- * <p>Room rule: pure; imports {@code failure} and {@code json} only, and Jackson's streaming API for the codec.
+ * <p>Package rule: pure; imports {@code failure} and {@code json} only, and Jackson's streaming API for the codec.
  */
 package io.kvorum.version;

@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-/** The parsers of this room, for the tests that fuzz all of them. */
+/** The parsers of this package, for the tests that fuzz all of them. */
 public final class CliParsers {
     private CliParsers() {}
 

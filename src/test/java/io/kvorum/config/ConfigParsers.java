@@ -3,7 +3,7 @@ package io.kvorum.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
-/** The parsers of this room, for the tests that fuzz all of them. */
+/** The parsers of this package, for the tests that fuzz all of them. */
 public final class ConfigParsers {
     private ConfigParsers() {}
 

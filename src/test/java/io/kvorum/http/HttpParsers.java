@@ -11,7 +11,7 @@ import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
 import java.util.List;
 
-/** The parsers of this room, for the tests that fuzz all of them. */
+/** The parsers of this package, for the tests that fuzz all of them. */
 public final class HttpParsers {
     private HttpParsers() {}
 

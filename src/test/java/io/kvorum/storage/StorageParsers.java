@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The parsers of this room, for the tests that fuzz all of them. */
+/** The parsers of this package, for the tests that fuzz all of them. */
 public final class StorageParsers {
     private static final int STEP = 1 << 20;
 

@@ -10,7 +10,7 @@ import io.kvorum.client.protocol.Documents;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
-/** The parsers of this room, for the tests that fuzz all of them. */
+/** The parsers of this package, for the tests that fuzz all of them. */
 public final class ClientParsers {
     private ClientParsers() {}
 
