@@ -1,14 +1,13 @@
 package io.kvorum.client.http;
 
 import io.kvorum.client.KvClientException;
-import io.kvorum.client.transport.RetryingCall;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.Turn;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * What an {@link RetryingCall} delivers: one call, or the items of a batch. The payload knows whether another attempt is safe, and the
+ * What a {@code RetryingCall} delivers: one call, or the items of a batch. The payload knows whether another attempt is safe, and the
  * exchange decides where and when to send it. Used on one context.
  */
 public interface Payload<T> {

@@ -7,7 +7,6 @@ import io.kvorum.client.ListOptions;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RejectedException;
-import io.kvorum.client.http.HttpRequests;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
@@ -21,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@link HttpRequests} and
+ * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@code HttpRequests} and
  * {@link Messages} render those. Contexts, quorums, conditions and moments stay the caller's text: the node judges them, and it may be
  * of another version than this client.
  *
