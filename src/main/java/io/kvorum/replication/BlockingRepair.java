@@ -13,8 +13,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /**
- * Waits until enough replicas hold what a read is about to return. Replicas that the read found stale are sent the
- * merge; those that it asks after its decision count when they turn out to hold it, and are sent it when they do not.
+ * A read repair that holds back the read's response until enough replicas have the value that the read will return.
+ * Replicas that the read found stale are sent the merged record. Replicas that respond only after the read's quorum was
+ * met count if they already hold the merged record, and are sent it otherwise.
  */
 final class BlockingRepair {
     private final ReadRepair repair;
@@ -25,7 +26,11 @@ final class BlockingRepair {
     private boolean metPromise;
     private boolean isRefused;
 
-    /** @param plan its merge is not null */
+    /**
+     * Creates the repair without sending anything.
+     *
+     * @param plan must have a merged record
+     */
     BlockingRepair(ReadRepair repair, RepairPlan plan, Quorum required, ConflictPolicy policy) {
         this.repair = repair;
         this.plan = plan;
@@ -33,7 +38,7 @@ final class BlockingRepair {
         this.holders = new WriteTally(required);
     }
 
-    /** Completes when enough replicas have the merge on disk; fails when they cannot. */
+    /** Completes when enough replicas have the merged record on disk, and fails when that becomes impossible. */
     Future<Void> start() {
         plan.holders().forEach(holders::acked);
         plan.stale().forEach(this::send);
@@ -41,7 +46,10 @@ final class BlockingRepair {
         return held.future();
     }
 
-    /** A replica that was asked after the decision answered; null when it never heard of the key. */
+    /**
+     * Counts a replica that responded after the read's quorum was met. The record is null if the replica does not know
+     * the key.
+     */
     void answered(String node, Record recordOrNull) {
         if (recordOrNull != null
                 && recordOrNull.versioned().covers(plan.merged().versioned(), policy)) {
@@ -52,23 +60,28 @@ final class BlockingRepair {
         }
     }
 
-    /** A replica did not answer the read, so it need not be tried with the merge. */
+    /** Counts a replica that failed the read as failed here too, without sending it the merged record. */
     void failed(String node) {
         holders.failed(node);
         decide();
     }
 
-    /** Whether every stale replica of a later plan has been sent all that it lacks. */
+    /**
+     * Whether a later plan has the same merged state, so that its stale replicas have already been sent all that they
+     * lack.
+     */
     boolean coversAll(RepairPlan later) {
         return later.merged().versioned().equals(plan.merged().versioned());
     }
 
-    /** Whether a replica has refused the merge because a round has reserved the key since. */
+    /** Whether a replica refused the merged record because it has made a Paxos promise for the key since the read. */
     boolean metPromise() {
         return metPromise;
     }
 
-    /** Whether a replica has refused the merge as invalid, which it does with an old value from a node that has left. */
+    /**
+     * Whether a replica refused the merged record as invalid, as replicas do with an old value from a departed node.
+     */
     boolean isRefused() {
         return isRefused;
     }

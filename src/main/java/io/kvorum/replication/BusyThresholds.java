@@ -1,13 +1,16 @@
 package io.kvorum.replication;
 
 /**
- * From what load on a coordinator saves calls, see {@link DeferredCalls}. No user sets these; the simulation lowers them, because it
- * has few clients and keys.
+ * The load thresholds above which a coordinator economizes on calls; see {@link DeferredCalls}. These are not user
+ * settings. The simulation lowers them because it has few clients and keys.
  *
- * @param writes from so many on, the copies beyond W are deferred; from so many keys with rounds on, steps are combined
- * @param reads from so many on, the fetches that only serve read repair are deferred
- * @param sections with records in so many sections of the ring, anti-entropy splits those that differ before it fetches records
- * @param silenceMillis for how long peers may be silent before requests do without them, where their usual pace is unknown
+ * @param writes with at least this many writes in flight, copies beyond W are deferred. With Paxos rounds running for
+ *     at least this many keys, prepare and accept are combined
+ * @param reads with at least this many reads in flight, fetches that only serve read repair are deferred
+ * @param sections with records in at least this many sections of the ring, anti-entropy splits differing sections
+ *     before it fetches records
+ * @param silenceMillis how long a request waits for an unresponsive peer before it proceeds without it, while the usual
+ *     response time is unknown
  */
 public record BusyThresholds(int writes, int reads, int sections, int silenceMillis) {
     public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4, 512);

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets what no quorum needs wait for the next call to its replica, while the coordinator is busy: the fetches that only serve read repair,
- * or the copies of writes beyond W. A call costs as much as dozens of its items. New requests ask that replica first for which most items
- * wait, so one call serves both. Used on one loop.
+ * Per-replica queues of work that no quorum needs: fetches that only serve read repair, or copies of writes beyond W. A
+ * call costs as much as dozens of the items in it, so a busy coordinator lets such items wait for its next call to
+ * their replica. New requests prefer the replica with the most waiting items, so that one call serves both purposes.
+ * Confined to one event loop.
  */
 final class DeferredCalls {
     static final long LONGEST_MILLIS = 10;
@@ -19,10 +20,19 @@ final class DeferredCalls {
     private final Map<String, Waiting> waiting = new HashMap<>();
     private int requests;
 
-    /** @param timer sends the items if no other call has taken them along */
+    /**
+     * The items that wait for one replica.
+     *
+     * @param timer sends the items if no other call has taken them along
+     */
     private record Waiting(List<Runnable> items, Scheduler.Cancellable timer) {}
 
-    /** @param busy with fewer requests under way, the next call may be far off */
+    /**
+     * Creates empty queues.
+     *
+     * @param busy the number of requests in flight from which the coordinator counts as busy. With fewer, the next call
+     *     may be far off
+     */
     DeferredCalls(Scheduler scheduler, int busy) {
         this.scheduler = scheduler;
         this.busy = busy;
@@ -49,7 +59,7 @@ final class DeferredCalls {
                 .add(item);
     }
 
-    /** Sends the items that wait for a node. To be called with every other item for it. */
+    /** Sends the items that wait for a node. Call this whenever anything else is sent to that node. */
     void send(String node) {
         Waiting due = waiting.remove(node);
         if (due != null) {
@@ -58,7 +68,7 @@ final class DeferredCalls {
         }
     }
 
-    /** Moves the node for which most items wait to this place of the list, from among those at or behind it. */
+    /** Among the nodes at or after index {@code place}, moves the node with the most waiting items to that index. */
     void prefer(List<String> nodes, int place) {
         int best = place;
         for (int i = place + 1; i < nodes.size() && !waiting.isEmpty(); i++) {

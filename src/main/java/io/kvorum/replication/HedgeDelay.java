@@ -5,27 +5,32 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How soon replicas usually answer a read, and which of them have become slow. A read that waits for longer than usual
- * asks another replica too, and a replica that keeps being late is not asked first any more. Used on one loop.
- *
- * @see <a href="https://research.google/pubs/the-tail-at-scale/">Dean and Barroso, The Tail at Scale: hedged requests</a>
+ * Tracks replica response times to decide when a read is hedged. A read that waits longer than usual also asks another
+ * replica, and a replica that is repeatedly late is no longer asked first. Confined to one event loop.
  */
 final class HedgeDelay {
-    /** Answers that "usual" is made of, and how many of them may come in before it is made again. */
+    /** The number of recent response times that the percentile is computed from. */
     private static final int REMEMBERED = 256;
 
     private static final int REMADE_AFTER = 32;
     private static final double PERCENTILE = 0.95;
-    /** A second call costs something too, so a replica gets some time on top of what is usual. */
+    /**
+     * The factor between the percentile and the delay. A second call has a cost too, so a replica gets more than the
+     * usual time.
+     */
     private static final int GENEROSITY = 2;
 
     private static final long MIN_MILLIS = 5;
-    /** Late so many times in a row makes slow: once may have been a pause of a collector. */
+    /**
+     * A replica counts as slow after this many late responses in a row. A single one may be due to a garbage collection
+     * pause.
+     */
     private static final int SLOW_AFTER = 3;
 
     /**
-     * Times are counted by the first bits of their logarithm, sixteen steps for each doubling, from an eighth of a millisecond to
-     * an hour: sorting them again and again took as long as all else that is done with an answer.
+     * Response times are counted in a logarithmic histogram, indexed by the leading bits of their float representation:
+     * sixteen steps per doubling, from an eighth of a millisecond to an hour. Sorting the times repeatedly cost as much
+     * as all other processing of a response.
      */
     private static final int STEP_SHIFT = 19;
 
@@ -39,29 +44,36 @@ final class HedgeDelay {
     private long answers;
     private long patienceMillis = Long.MAX_VALUE;
 
-    /** @param maxMillis the most patience there ever is, once something is known */
+    /**
+     * Creates a tracker without samples.
+     *
+     * @param maxMillis the maximum of a delay that is computed from samples
+     */
     HedgeDelay(long maxMillis) {
         this.maxMillis = Math.max(MIN_MILLIS, maxMillis);
     }
 
-    /** How long to wait for answers before another replica is asked, in milliseconds; for ever before anything is known. */
+    /** How long to wait for responses before another replica is asked. Unlimited until there are enough samples. */
     long patienceMillis() {
         return patienceMillis;
     }
 
-    /** The same with a guess while nothing is known: a node may serve few lists in its whole life. */
+    /**
+     * Like {@link #patienceMillis()}, but returns the guess until there are enough samples. A node may serve only a few
+     * lists while it runs.
+     */
     long patienceMillis(long guessMillis) {
         return patienceMillis == Long.MAX_VALUE ? guessMillis : patienceMillis;
     }
 
-    /** A replica answered, sooner or later. */
+    /** Records how long a replica took to respond. */
     void answered(String node, long nanos) {
         if (TimeUnit.NANOSECONDS.toMillis(nanos) >= patienceMillis) {
             late(node);
         } else if (!lateInARow.isEmpty()) {
             lateInARow.remove(node);
         }
-        // What a slow replica takes must not become what is usual.
+        // A slow replica's response times must not raise the percentile.
         if (!isSlow(node)) {
             remember(nanos);
             if (answers % REMADE_AFTER == 0) {
@@ -88,20 +100,20 @@ final class HedgeDelay {
         while (counts[step] <= slower) {
             slower -= counts[step--];
         }
-        // What begins the next step is longer than all in this one.
+        // The lower bound of the next step is greater than every time in this step.
         long usual = (long) Float.intBitsToFloat((FIRST_STEP + step + 1) << STEP_SHIFT);
         long millis = TimeUnit.NANOSECONDS.toMillis(GENEROSITY * usual) + 1;
         patienceMillis = Math.max(MIN_MILLIS, Math.min(maxMillis, millis));
     }
 
-    /** A replica has not answered in the time that is usual. */
+    /** Records that a replica has not responded within the delay. */
     void late(String node) {
         lateInARow.merge(node, 1, Integer::sum);
     }
 
-    /** Whether the replica has been late again and again, and never in time since. */
+    /** Whether the replica has been late several times in a row, and not on time since. */
     boolean isSlow(String node) {
-        // Nobody is late most of the time, and every read asks this of every replica.
+        // Every read calls this for every replica, and the map is usually empty.
         return !lateInARow.isEmpty() && lateInARow.getOrDefault(node, 0) >= SLOW_AFTER;
     }
 }

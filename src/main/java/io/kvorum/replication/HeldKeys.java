@@ -8,25 +8,27 @@ import io.kvorum.version.Record;
 import java.util.Map;
 
 /**
- * A page of the keys that one node holds.
+ * One node's response to a {@link KeysRequest}: a page of the keys that it holds.
  *
- * @param among while the node receives key ranges: the nodes of the ring by which it is known to hold its keys, which is all that builds
- *     before 0.3.0 tell and read. Null when it holds all that it should
- * @param ranges the keys of which its page counts then, with those that it has received so far; null when it does not tell
- * @param records of the first keys, as far as a page has room for their values; only in this node's own answer, and only on request
+ * @param among while the node is receiving key ranges, the members of the ring under which it is known to hold all its
+ *     keys. Builds before 0.3.0 send and read only this, not {@code ranges}. Null if the node holds all that it should
+ * @param ranges while the node is receiving, the key ranges for which its page counts, including those received so far;
+ *     null if not reported
+ * @param records the records of the first keys, as many as fit into a page. Present only in the local node's response,
+ *     and only on request
  */
 public record HeldKeys(KeyPage page, RingMembers among, KeyRanges ranges, Map<String, Record> records) {
-    /** The keys alone. */
+    /** Creates a response without records. */
     public HeldKeys(KeyPage page, RingMembers among, KeyRanges ranges) {
         this(page, among, ranges, Map.of());
     }
 
-    /** Of a node that tells no ranges. */
+    /** Creates the response of a node that reports no ranges. */
     public HeldKeys(KeyPage page, RingMembers among) {
         this(page, among, null);
     }
 
-    /** The keys of which the page of this node counts. */
+    /** The key ranges for which the given node's page counts toward a quorum. */
     KeyRanges counted(String node, Placement placement) {
         if (ranges != null) {
             return ranges;

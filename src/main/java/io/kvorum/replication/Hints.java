@@ -2,8 +2,11 @@ package io.kvorum.replication;
 
 import io.kvorum.version.Record;
 
-/** Keeps for a replica what it missed, as far as there is room. Used on the coordinator's event loop. */
+/**
+ * The port to hinted handoff, which keeps the records that a replica missed, as far as its capacity allows. Used on the
+ * coordinator's event loop.
+ */
 public interface Hints {
-    /** Remembers that the node lacks the record. */
+    /** Adds a hint that the node lacks the record. */
     void add(String node, Record record);
 }

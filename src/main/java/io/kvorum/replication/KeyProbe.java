@@ -12,12 +12,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Finds out whether a list would show any key with a prefix. It asks and reads as a list does, and stops at the first key that has a
- * value. Each question asks for more keys than the one before, so that a long run of stale keys takes few of them.
+ * Determines whether a list would show any key with a given prefix. The probe queries the members and reads keys as a
+ * list does, and stops at the first key that has a value. Each request asks for more keys than the previous one, so
+ * that a long run of stale keys takes few requests.
  */
 final class KeyProbe {
     private static final int FIRST_KEYS = 4;
-    /** Each of them may need a read, and these run together. */
+    /** The maximum number of keys per request. Each key may need a quorum read, and those reads run concurrently. */
     private static final int MAX_KEYS = 256;
 
     private final Supplier<Layout> layout;
@@ -25,11 +26,11 @@ final class KeyProbe {
     private final Function<String, Future<ListEntry>> reader;
 
     /**
-     * Asks nobody yet.
+     * Creates the probe without sending anything.
      *
-     * @param layout the one in force
+     * @param layout supplies the current layout
      * @param members asks the members of a layout for their keys
-     * @param reader reads a key under a quorum; yields null when it has no value
+     * @param reader does a quorum read of a key, and yields null if the key has no value
      */
     KeyProbe(
             Supplier<Layout> layout,
@@ -40,7 +41,7 @@ final class KeyProbe {
         this.reader = reader;
     }
 
-    /** Whether one of these keys has a value. */
+    /** Whether any of these keys has a value. */
     Future<Boolean> anyOf(Collection<String> keys) {
         List<Future<ListEntry>> reads = keys.stream().map(reader).toList();
         return Future.all(reads).map(all -> reads.stream().map(Future::result).anyMatch(Objects::nonNull));
@@ -58,7 +59,7 @@ final class KeyProbe {
         members.apply(new KeysRequest(prefix, after, keys, ListCoordination.MAX_BYTES), asOf)
                 .compose(part -> anyIn(part).onSuccess(hasKey -> {
                     if (layout.get().ring() != asOf.ring()) {
-                        // The answers may speak of replicas that are none any more.
+                        // The ring changed, so the responses may come from nodes that are no longer replicas.
                         ask(prefix, after, keys, found);
                     } else if (hasKey || part.upTo() == null) {
                         found.complete(hasKey);

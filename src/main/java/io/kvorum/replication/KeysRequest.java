@@ -3,24 +3,24 @@ package io.kvorum.replication;
 import io.kvorum.request.Directory;
 
 /**
- * What one node is asked for when keys are listed: its keys that hold a value, in the order of their bytes in UTF-8.
+ * A list's request to one node for its keys that hold a value, in UTF-8 byte order.
  *
- * @param prefix what they begin with
- * @param after only keys behind this one, which need not be there; null for all
- * @param maxKeys at most so many, at least 1
- * @param maxBytes what the keys may take together; the first comes anyway
- * @param directory of each of its subdirectories only the first key is wanted, and none of the one that {@code after} lies in; null
- *     for all keys
- * @param withRecords whether this node's own storage is to add {@link HeldKeys#records}; peers are not told
+ * @param prefix the prefix of all requested keys
+ * @param after only keys after this one are returned; it need not exist. Null to start at the beginning
+ * @param maxKeys the maximum number of keys, at least 1
+ * @param maxBytes the maximum total size of the keys. The first key is returned regardless
+ * @param directory if not null, only the first key of each subdirectory is returned, and no key of the subdirectory
+ *     that contains {@code after}
+ * @param withRecords whether the local storage should add {@link HeldKeys#records}; not sent to peers
  */
 public record KeysRequest(
         String prefix, String after, int maxKeys, long maxBytes, Directory directory, boolean withRecords) {
-    /** For the keys alone. */
+    /** Creates a request for keys without their records. */
     public KeysRequest(String prefix, String after, int maxKeys, long maxBytes, Directory directory) {
         this(prefix, after, maxKeys, maxBytes, directory, false);
     }
 
-    /** For all keys with the prefix. */
+    /** Creates a request for all keys with the prefix, regardless of subdirectories. */
     public KeysRequest(String prefix, String after, int maxKeys, long maxBytes) {
         this(prefix, after, maxKeys, maxBytes, null);
     }

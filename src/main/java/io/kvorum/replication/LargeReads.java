@@ -8,28 +8,33 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /**
- * Lets reads of large records begin only while there is memory for them, in the order they came: a hundred clients that
- * read a megabyte each must not be the end of a node. Used on one loop, but for {@link #waiting}.
+ * A FIFO queue that admits reads of large records only while there is memory for them. A hundred clients that each read
+ * a megabyte must not exhaust a node's heap. Confined to one event loop, except for {@link #waiting}.
  */
 public final class LargeReads {
     /**
-     * What a read holds at most, in lengths of the record's line: the record of each replica, mostly three, with its line, where
-     * they differ, and the answer.
+     * The maximum memory that a read holds, as a multiple of the record's encoded length. If the replicas, usually
+     * three, all differ, the read holds a record and its encoding for each of them, plus the response.
      */
     private static final int COPIES = 8;
 
     private final LongSupplier limit;
     private final ArrayDeque<Turn> waiting = new ArrayDeque<>();
     private long taken;
-    /** The length of the queue as scrapes of the metrics see it: the queue's own is not for other threads. */
+    /** The queue's length for metrics scrapes, because other threads must not touch the queue itself. */
     private volatile int shownWaiting;
 
-    /** @param limit bytes of memory that large reads may take together at present; one alone may take more */
+    /**
+     * Creates an empty queue.
+     *
+     * @param limit supplies the bytes that all large reads together may currently use. A single read may exceed the
+     *     limit
+     */
     public LargeReads(LongSupplier limit) {
         this.limit = limit;
     }
 
-    /** The place of a read in the queue. */
+    /** A read's place in the queue. */
     public static final class Turn {
         private final long bytes;
         private final Promise<Long> come = Promise.promise();
@@ -38,13 +43,15 @@ public final class LargeReads {
             this.bytes = bytes;
         }
 
-        /** Completes when the read may begin, with what it is to {@link LargeReads#leave} with. */
+        /**
+         * Completes when the read may begin, with the number of bytes that it must pass to {@link LargeReads#leave}.
+         */
         public Future<Long> come() {
             return come.future();
         }
     }
 
-    /** Takes a place at the end of the queue, for a read of a record whose line is so long. */
+    /** Enqueues a read of a record with the given encoded length. */
     public Turn enter(long lineBytes) {
         Turn last = new Turn(COPIES * lineBytes);
         waiting.add(last);
@@ -52,24 +59,24 @@ public final class LargeReads {
         return last;
     }
 
-    /** The read gave up waiting: its turn never comes, and it holds up no other. */
+    /** Removes a read that gave up waiting. Its turn never comes, and it no longer blocks other reads. */
     public void forget(Turn turn) {
         waiting.removeFirstOccurrence(turn);
         letIn();
     }
 
-    /** The read holds no record any more. */
+    /** Releases the memory of a read that no longer holds any record. */
     public void leave(long bytes) {
         taken -= bytes;
         letIn();
     }
 
-    /** Reads that wait. Callable from any thread. */
+    /** The number of waiting reads. Callable from any thread. */
     int waiting() {
         return shownWaiting;
     }
 
-    /** What a request hears whose turn did not come in time. */
+    /** The failure of a read that was not admitted before its deadline. */
     public static KvorumException tooLate(long lineBytes) {
         return new KvorumException(
                 FailureCode.OVERLOADED,

@@ -17,11 +17,13 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Where each key lies and how many replicas must answer: the ring with N, W and R. During a move there are two, and a request needs
- * its quorum in both. Immutable; callable from any thread.
+ * The ring together with N, W and R, which determine each key's preference list and how many of its replicas must
+ * respond. During a move there are two layouts, and a request needs a quorum in both. Immutable, and callable from any
+ * thread.
  *
- * @param version of the elected layout. A request that finds another one at its end asks the replicas again
- * @param next the layout that a move leads to; null outside a move
+ * @param version the version of the elected layout. A request that finds a different version when it ends asks the
+ *     replicas again
+ * @param next the layout that the current move leads to; null outside a move
  */
 public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
     public Layout {
@@ -31,15 +33,15 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
                 () -> ring.placement().n() + " and " + spec.n());
     }
 
-    /** Of a cluster that has never moved. */
+    /** Creates the layout of a cluster that has never had a move. */
     public Layout(Ring ring, QuorumSpec spec) {
         this(ring, spec, 0, null);
     }
 
     /**
-     * The layout that follows from a member list.
+     * Derives the layout from a member list.
      *
-     * @param configured holds until a move changes N, W or R
+     * @param configured the configured quorums, which apply until a move changes N, W or R
      */
     public static Layout of(Topology topology, QuorumSpec configured, int vnodes) {
         ElectedLayout elected = topology.layout();
@@ -49,7 +51,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
         return elected.isMoving() ? new Layout(ring, spec, elected.version(), present.after(elected.next())) : present;
     }
 
-    /** The layout that a move from this one leads to. */
+    /** The layout that the given move leads to from this layout. */
     public Layout after(Move move) {
         QuorumSpec other = move.quorum() == null ? spec : move.quorum();
         Placement placement = new Placement(other.n(), ring.placement().vnodes());
@@ -60,7 +62,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
         return next != null;
     }
 
-    /** The members of both layouts, the present ones first. */
+    /** The members of both layouts, those of the current layout first. */
     public List<String> nodes() {
         return next == null
                 ? ring.nodes()
@@ -69,7 +71,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
                         .toList();
     }
 
-    /** Whose answers a request for the key needs, when it needs so many in each layout. */
+    /** The quorum of a request for the key. {@code required} gives the number of responses needed in each layout. */
     public Quorum quorum(String key, ToIntFunction<QuorumSpec> required) {
         return new Quorum(
                 ring.replicas(key).nodes(),
@@ -77,7 +79,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
                 next == null ? null : next.quorum(key, required));
     }
 
-    /** The replicas of the key in both layouts, the present ones first. */
+    /** The key's replicas in both layouts, those of the current layout first. */
     public List<String> replicas(String key) {
         return next == null
                 ? ring.replicas(key).nodes()
@@ -90,19 +92,29 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
                 && (next == null || next.isCoveredBy(holding, required));
     }
 
-    /** Whether answers about the key that were given under the earlier layout no longer count. */
-    @SuppressWarnings("ReferenceEquality") // mostly it is the very same layout, which spares a look at the ring
+    /**
+     * Whether the key's replicas or the layout version have changed, so that responses given under the earlier layout
+     * no longer count.
+     */
+    @SuppressWarnings("ReferenceEquality") // usually the same instance, which saves a ring lookup
     boolean hasMoved(String key, Layout earlier) {
         return this != earlier
                 && (version != earlier.version || !ring.replicas(key).equals(earlier.ring.replicas(key)));
     }
 
-    /** What a request needs in each layout: its own level if it has one, else the layout's. */
+    /**
+     * The number of responses that a request needs in a layout: the request's own level if it has one, otherwise the
+     * default.
+     */
     public static ToIntFunction<QuorumSpec> required(QuorumLevel levelOrNull, ToIntFunction<QuorumSpec> otherwise) {
         return levelOrNull == null ? otherwise : spec -> levelOrNull.cutTo(spec.n());
     }
 
-    /** @throws io.kvorum.failure.KvorumException INVALID_QUORUM when neither layout has so many replicas */
+    /**
+     * Checks the quorum level that a request names.
+     *
+     * @throws io.kvorum.failure.KvorumException INVALID_QUORUM if neither layout has that many replicas
+     */
     void requirePossible(QuorumLevel levelOrNull) {
         if (levelOrNull != null) {
             levelOrNull.resolve(next == null ? spec.n() : Math.max(spec.n(), next.spec.n()));

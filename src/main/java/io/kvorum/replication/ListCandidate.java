@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What may become an entry of a page, going by the members' answers to one question. */
+/**
+ * A key or subdirectory that may become an entry of a page, according to the members' responses to one
+ * {@link KeysRequest}.
+ */
 sealed interface ListCandidate {
     /** The key or the prefix, by which entries are ordered. */
     String name();
@@ -28,15 +31,15 @@ sealed interface ListCandidate {
     }
 
     /**
-     * A subdirectory in which some member holds a key, or has not looked to the end.
+     * A subdirectory in which some member holds a key, or which some member has not scanned to the end.
      *
-     * @param isCertain whether the replicas agree on one of its keys
-     * @param firstKeys the first key that each member holds in it
+     * @param isCertain whether the replicas agree on at least one key in the subdirectory
+     * @param firstKeys the first key that each member holds in the subdirectory
      */
     record Subdirectory(String name, boolean isCertain, Set<String> firstKeys) implements ListCandidate {}
 
     /**
-     * The candidates of a part, in their order.
+     * The candidates in a part of a list, in order.
      *
      * @param directory null for a list without a delimiter
      */
@@ -59,7 +62,10 @@ sealed interface ListCandidate {
         return candidates;
     }
 
-    /** Also a key of which its holder is no replica counts here, because it may hide keys of which that member is one. */
+    /**
+     * The members' first keys, by subdirectory. A key counts here even if its holder is not a replica of it, because it
+     * may hide keys that the holder does replicate.
+     */
     private static Map<String, Set<String>> firstKeys(ListTally.Part part, Directory directory) {
         Map<String, Set<String>> firstKeys = new HashMap<>();
         String upTo = part.upTo();

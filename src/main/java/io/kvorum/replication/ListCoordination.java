@@ -26,24 +26,25 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * One page of a list under way. The members are asked again and again until the page is full or there are no more keys: one
- * question may yield little, for what seems to be there to some replicas may turn out to be deleted.
+ * Coordinates one page of a list. The members are asked repeatedly until the page is full or there are no more keys. A
+ * single request may yield few entries, because keys that some replicas report can turn out to be deleted.
  *
- * <p>The cursor is the last key, and nothing is remembered from page to page. So the next one may be asked of another node, after
- * restarts, and under another member list.
+ * <p>The cursor is the last key, and no state is kept between pages. A client can therefore request the next page from
+ * another node, after restarts, and under another member list.
  *
- * <p>With a delimiter, each member sends only its first key of each subdirectory. One such key with a value proves the subdirectory.
- * That none has a value proves nothing, because they hide the keys behind them: such a subdirectory is probed ({@link KeyProbe}).
+ * <p>With a delimiter, each member sends only its first key of each subdirectory. If one of those keys has a value, the
+ * subdirectory exists. If none has, nothing is proven, because stale keys hide the keys after them. Such a subdirectory
+ * is scanned by a {@link KeyProbe}.
  */
 final class ListCoordination {
-    /** What the keys and values of a page take together; one entry may take more. */
+    /** The maximum total size of a page's keys and values. A single entry may exceed it. */
     static final int MAX_BYTES = 1 << 20;
 
     private static final int MAX_KEYS = 10_000;
-    /** What a key takes on its way, beside its text. */
+    /** The overhead of a key in transit, in addition to its text. */
     private static final long ENTRY_BYTES = 64;
 
-    /** A call that ends at the deadline knows better why the list failed, and gets this time to say so. */
+    /** The grace period after the deadline, in which a call that timed out can still report a more specific failure. */
     private static final long LATE_MILLIS = 20;
 
     private final ListRequest request;
@@ -60,15 +61,15 @@ final class ListCoordination {
     private long bytes;
     private boolean incomplete;
 
-    /** What all lists of one coordinator have in common. */
+    /** The state that all lists of one coordinator share. */
     record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
 
     /**
-     * The cluster as a list sees it.
+     * A list's access to the cluster.
      *
-     * @param layout the one in force
-     * @param order in which its members are asked
-     * @param reader reads a key under a quorum
+     * @param layout supplies the current layout
+     * @param order the order in which a layout's members are asked
+     * @param reader does a quorum read of a key
      */
     record Cluster(
             Supplier<Layout> layout,
@@ -89,7 +90,10 @@ final class ListCoordination {
         this.probe = new KeyProbe(cluster.layout(), this::ask, this::readByQuorum);
     }
 
-    /** A value that one read shows must not be missing in the next, so then as many must have it as a read would bring it to. */
+    /**
+     * The number of replicas per key that must respond. With blocking repair, a value that one read shows must not be
+     * missing from the next, so a listed value must be on as many replicas as a read would repair it to.
+     */
     private static int holders(int required, QuorumSpec spec, ReplicationSettings settings) {
         boolean blocking =
                 settings.repair() == RepairMode.BLOCKING && QuorumSpec.isStrict(spec.n(), spec.w(), required);
@@ -99,8 +103,8 @@ final class ListCoordination {
     Future<ListAnswer> start() {
         long most = request.values() ? MAX_BYTES : Math.min(MAX_BYTES, 4 * ENTRY_BYTES * limit);
         return shared.turns().take(most, request.deadlineNanos(), () -> {
-            // The members' calls end at the deadline, but what their answers tell of a later member list may still have
-            // to be learnt.
+            // The calls to the members end at the deadline, but a response that names a newer member list may still
+            // have to wait until this node has learned that list.
             Scheduler.Cancellable alarm =
                     ports.scheduler().after(ports.millisUntil(request.deadlineNanos()) + LATE_MILLIS, this::expired);
             next();
@@ -108,7 +112,7 @@ final class ListCoordination {
         });
     }
 
-    /** Asks for what the page still has room for. */
+    /** Requests as many keys as still fit into the page. */
     private void next() {
         if (answer.future().isComplete()) {
             return;
@@ -124,7 +128,7 @@ final class ListCoordination {
         ask(question, asOf)
                 .compose(this::read)
                 .onSuccess(part -> {
-                    // Its answers may speak of replicas that are none any more.
+                    // If the ring changed, the responses may come from nodes that are no longer replicas.
                     if (cluster.layout().get().ring() == asOf.ring()) {
                         add(part, 0);
                     } else {
@@ -151,8 +155,9 @@ final class ListCoordination {
     }
 
     /**
-     * In a large cluster each node holds few of the keys: so many that all together mostly hold enough. But each may hold a key of
-     * every subdirectory.
+     * The number of keys to request from each member. In a large cluster each node holds only a fraction of the keys,
+     * so each is asked for a share that usually adds up to enough. That does not apply to directories, because each
+     * node may hold a key of every subdirectory.
      */
     private int share(int wanted, Layout asOf) {
         int members = asOf.ring().nodes().size();
@@ -163,15 +168,16 @@ final class ListCoordination {
     }
 
     /**
-     * Entries of the page.
+     * The entries that one part of the list contributes to the page.
      *
-     * @param found for each candidate; null for a key without a value, and for a subdirectory that has yet to be probed
-     * @param last where they end, if that is not the end of all; else null
-     * @param fills whether the next key has no room in the page
+     * @param found the entry of each candidate; null for a key without a value, and for a subdirectory that has yet to
+     *     be probed
+     * @param last the key at which the entries end; null at the end of the whole list
+     * @param fills whether the next key does not fit into the page
      */
     private record Found(List<ListCandidate> candidates, List<ListEntry> found, String last, boolean fills) {}
 
-    /** Gets as many entries as the page has room for. */
+    /** Resolves as many candidates to entries as fit into the page. */
     private Future<Found> read(ListTally.Part part) {
         List<Future<ListEntry>> reads = new ArrayList<>();
         long room = MAX_BYTES - bytes;
@@ -220,13 +226,17 @@ final class ListCoordination {
         if (!request.values()) {
             return Future.succeededFuture(new ListEntry(key.key(), key.said().values(), null));
         }
-        // The replicas agree on it, so one of them can tell for all what it is.
+        // The replicas agree on the key, so the record of any one of them will do.
         return key.record() != null
                 ? entryOf(key, key.record())
                 : fetch(key).transform(fetched -> entryOf(key, fetched.result()));
     }
 
-    /** @param record null when the holder could not show it */
+    /**
+     * Makes an entry from the holder's record, or falls back to a quorum read if that record is not what was listed.
+     *
+     * @param record null if the holder could not supply it
+     */
     private Future<ListEntry> entryOf(Merged key, Record record) {
         ListEntry entry = record == null
                 ? null
@@ -237,13 +247,16 @@ final class ListCoordination {
                 : readByQuorum(key.key());
     }
 
-    /** Fails when the holder falls silent, which it can do right after it has listed the key. */
+    /**
+     * Fetches the key's record from its holder. Fails once the holder is suspected, since it can freeze right after
+     * listing the key.
+     */
     private Future<Record> fetch(Merged key) {
         if (key.holder().equals(settings.self())) {
             return ports.replicas().fetch(key.holder(), key.key(), null, request.deadlineNanos());
         }
         Promise<Record> fetched = Promise.promise();
-        // Reads share the lane of this call, so it must not stay in flight for as long as a list may take.
+        // This call shares its batcher with reads, so it must not stay in flight for as long as a list may take.
         ports.replicas()
                 .fetch(key.holder(), key.key(), null, ports.nanosIn(settings.peerTimeoutMillis()))
                 .onComplete(fetched::tryComplete, fetched::tryFail);
@@ -262,7 +275,7 @@ final class ListCoordination {
         fetched.future().onComplete(ended -> check.cancel());
     }
 
-    /** Whether what was read is still what was listed. */
+    /** Whether the values that were read are still the values that were listed. */
     private static boolean saysTheSame(List<ListedValue> listed, List<ListedValue> read) {
         boolean isSame = listed.size() == read.size();
         for (int i = 0; isSame && i < listed.size(); i++) {
@@ -278,7 +291,10 @@ final class ListCoordination {
                 .recover(failure -> withoutQuorum(failure, Future::succeededFuture));
     }
 
-    /** A partial list takes what one replica has, and goes on without a key that has none left. */
+    /**
+     * Runs a fallback if a partial list lacks a key's quorum. Such a list accepts one replica's state, and skips a key
+     * with no replica left.
+     */
     private Future<ListEntry> withoutQuorum(Throwable failure, Supplier<Future<ListEntry>> instead) {
         if (!request.partial()
                 || !ReplicaFailures.is(failure, FailureCode.READ_QUORUM_UNAVAILABLE)
@@ -296,7 +312,10 @@ final class ListCoordination {
                 .map(read -> AnswerJson.isFound(read) ? ListEntry.of(key, read.versioned(), request.values()) : null);
     }
 
-    /** Adds the entries from an index on. Probes run one at a time, so a failure leaves a page of all that came before. */
+    /**
+     * Adds the entries from an index on. Probes run one at a time, so that after a failure the page still holds all
+     * earlier entries.
+     */
     private void add(Found part, int from) {
         for (int i = from; i < part.found().size(); i++) {
             ListEntry entry = part.found().get(i);
@@ -318,7 +337,8 @@ final class ListCoordination {
     }
 
     private void addIfNotEmpty(String subdirectory, Runnable then) {
-        // The list's prefix is the longer one when the caller may read only a part of the subdirectory.
+        // The list's prefix is longer than the subdirectory's name if the caller may read only part of the
+        // subdirectory.
         String readable = subdirectory.length() > request.prefix().length() ? subdirectory : request.prefix();
         probe.anyWith(readable)
                 .onSuccess(hasKey -> {
@@ -349,7 +369,10 @@ final class ListCoordination {
                 FailureCode.READ_QUORUM_UNAVAILABLE, "Timed out waiting for enough members to respond"));
     }
 
-    /** What is there is a page too; the next one will meet the failure at its beginning if it lasts. */
+    /**
+     * Returns the entries found so far as a short page, or fails if there are none. A lasting failure will hit the
+     * start of the next page.
+     */
     private void fail(Throwable failure) {
         if (entries.isEmpty()) {
             answer.tryFail(failure);

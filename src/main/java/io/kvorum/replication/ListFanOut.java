@@ -13,11 +13,12 @@ import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /**
- * One question to the members for the next keys of a list. All are asked but N - R of them, so that every key has R replicas among
- * them; and the others too once one fails, cannot tell of all its keys, or takes longer than is usual. During a move all are asked.
+ * Sends one request for the next keys of a list to the members. All but N - R members are asked, which includes R
+ * replicas of every key. The remaining members are asked when a member fails, cannot report all its key ranges, or
+ * takes longer than usual. During a move, all members are asked at once.
  */
 final class ListFanOut {
-    /** How often a list looks whether the members that it waits for are known to be down by now. */
+    /** How often a list checks whether the members that it waits for have been marked down. */
     private static final long LOOK_MILLIS = 100;
 
     private final KeysRequest question;
@@ -36,16 +37,16 @@ final class ListFanOut {
     private int asked;
     private boolean isImpatient;
     private Throwable lastFailure;
-    /** Null unless the list may be partial. */
+    /** Runs before an incomplete result is returned; null unless the list may be partial. */
     private Runnable whenIncomplete;
 
     private long giveUpNanos;
 
     /**
-     * Asks nobody yet.
+     * Creates the fan-out without sending anything.
      *
-     * @param order all members, in which they are asked
-     * @param required so many replicas of each key must answer
+     * @param order all members, in the order in which they are asked
+     * @param required the number of replicas of each key that must respond
      */
     ListFanOut(
             KeysRequest question,
@@ -69,24 +70,25 @@ final class ListFanOut {
     }
 
     /**
-     * Lets the question end with the answers of too few replicas. It waits for a silent member until that is known to be down, or
-     * half of the time is gone: the keys may still have to be read.
+     * Allows the request to end with responses from too few replicas. It then waits for an unresponsive member only
+     * until that member is marked down or half of the time has passed, because the keys may still have to be read.
      *
-     * @param incomplete runs before such an answer is given
+     * @param incomplete runs before such a result is returned
      */
     void allowPartial(Runnable incomplete) {
         whenIncomplete = incomplete;
         giveUpNanos = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
     }
 
-    /** Fails with READ_QUORUM_UNAVAILABLE when some key has too few replicas that answer in time. */
+    /** Fails with READ_QUORUM_UNAVAILABLE if too few replicas of some key respond in time. */
     Future<ListTally.Part> start() {
         int spared = layout.isMoving() ? 0 : Math.min(layout.spec().n(), order.size()) - required;
         for (int i = spared; i < order.size() && !answer.future().isComplete(); i++) {
             askNext();
         }
         if (!answer.future().isComplete()) {
-            // Large pages of other lists must not make a small one wait long for a frozen member.
+            // The delay is capped, so that the slow, large pages of other lists do not make a small page wait long for
+            // a frozen member.
             long silence = settings.busy().silenceMillis();
             long patience =
                     Math.min(hedgeDelay.patienceMillis(silence), Math.min(2 * silence, settings.peerTimeoutMillis()));
@@ -122,7 +124,7 @@ final class ListFanOut {
             return;
         }
         tally.answered(node, said);
-        // A look at the whole ring costs, and is worth it only where the rest may never answer.
+        // Checking the whole ring is expensive, and only pays if the remaining members may never respond.
         if (tally.isMet() || ((isImpatient || layout.isMoving()) && tally.isMetAllTheSame())) {
             complete();
         } else if (said.among() != null) {
@@ -169,7 +171,10 @@ final class ListFanOut {
                                 node.equals(settings.self()) || ports.replicas().isUp(node));
     }
 
-    /** A list has a long deadline. If this node is isolated, the client spends that time better at another one. */
+    /**
+     * Whether this node appears to be isolated. A list has a long deadline, and the client can use that time better at
+     * another node.
+     */
     private boolean isCutOff() {
         return ports.isOver(silentFromNanos)
                 && silent.stream().noneMatch(ports.replicas()::isUp)

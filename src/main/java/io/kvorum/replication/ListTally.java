@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * What several nodes say of the keys behind a cursor, and the list that follows from it. Keys lie all over the ring, so a node holds
- * some of each page, and a page is whole once every key has enough of its replicas among those that answered.
+ * Merges several nodes' pages of the keys after a cursor into one list. Keys are scattered over the ring, so every node
+ * holds some keys of each page. A page is complete once every key has enough replicas among the nodes that responded.
  *
- * <p>The merge goes no further than the node that has looked the least far: it may hold the next key. And a key counts as there, or
- * as gone, only when all of its replicas that answered say the same. Of one that has missed a delete nobody can tell here, so such a
- * key must be read. Not thread-safe.
+ * <p>The merge stops where the node with the shortest scan stopped, because that node may hold the next key. A key
+ * counts as present or absent only if all its responding replicas agree. Otherwise a replica may have missed a delete,
+ * which the pages cannot show, so the key must be read. Not thread-safe.
  */
 final class ListTally {
     private final String self;
@@ -29,11 +29,11 @@ final class ListTally {
     private final Map<String, KeyRanges> holding = new HashMap<>();
 
     /**
-     * Nobody has answered yet.
+     * Creates an empty tally.
      *
      * @param self this node, whose records are the cheapest to get
-     * @param layout says which the replicas of a key are
-     * @param required so many replicas of each key must answer
+     * @param layout determines the replicas of each key
+     * @param required the number of replicas of each key that must respond
      */
     ListTally(String self, Layout layout, ToIntFunction<QuorumSpec> required) {
         this.self = self;
@@ -41,7 +41,7 @@ final class ListTally {
         this.required = required;
     }
 
-    /** What a node said, and how far the merge has come in it. */
+    /** One node's response, and the merge's position in it. */
     private static final class Source {
         private final HeldKeys said;
         private int at;
@@ -58,10 +58,10 @@ final class ListTally {
     /**
      * A key that at least one replica holds.
      *
-     * @param said by the holder
-     * @param holder one of the replicas that have it
-     * @param isAlike whether all of them that answered say the same; else the key is to be read
-     * @param record the holder's, if that came with its page; else null
+     * @param said the key as the holder listed it
+     * @param holder one of the replicas that have the key
+     * @param isAlike whether all responding replicas agree. If not, the key must be read
+     * @param record the holder's record if it came with the holder's page, otherwise null
      */
     record Merged(ListedKey said, String holder, boolean isAlike, Record record) {
         String key() {
@@ -70,37 +70,44 @@ final class ListTally {
     }
 
     /**
-     * A part of the list.
+     * A merged part of the list.
      *
-     * @param upTo where it ends, if that is not the end of all; else null
-     * @param pages what each node said, with the keys that lie beyond the end or that it is no replica of
+     * @param upTo the key at which the part ends; null at the end of the whole list
+     * @param pages each node's unfiltered page, including keys beyond {@code upTo} and keys that the node does not
+     *     replicate
      */
     record Part(List<Merged> keys, String upTo, List<KeyPage> pages) {}
 
-    /** This node answered; its first answer counts. */
+    /** Adds a node's response. Only the first response of each node counts. */
     void answered(String node, HeldKeys said) {
         if (sources.putIfAbsent(node, new Source(said)) == null) {
             holding.put(node, said.counted(node, layout.ring().placement()));
         }
     }
 
-    /** Whether nobody has answered. */
+    /** Whether no node has responded. */
     boolean isEmpty() {
         return sources.isEmpty();
     }
 
-    /** Whether so few are missing that every key has enough replicas among the others. Asked after each answer. */
+    /**
+     * Whether so few members are missing that every key must have enough replicas among the rest. Called after each
+     * response.
+     */
     boolean isMet() {
         return !layout.isMoving()
                 && Coverage.isWholeByCount(layout.ring(), required.applyAsInt(layout.spec()), holding);
     }
 
-    /** Whether every key has enough replicas among those that answered, although more are missing. It looks at the whole ring. */
+    /**
+     * Whether every key has enough responding replicas, even if more members are missing than {@link #isMet} allows.
+     * Checks the whole ring.
+     */
     boolean isMetAllTheSame() {
         return layout.isCoveredBy(holding, required);
     }
 
-    /** The list as far as it is certain; to be called once. */
+    /** Merges the responses as far as the result is certain. Call only once. */
     Part merged() {
         String upTo = upTo();
         List<Merged> keys = new ArrayList<>();
@@ -121,7 +128,7 @@ final class ListTally {
                 sources.values().stream().map(source -> source.said.page()).toList());
     }
 
-    /** The smallest last key among the nodes that have more; null when none has. */
+    /** The smallest last key among the nodes that have more keys; null if no node has more. */
     private String upTo() {
         String least = null;
         for (Source source : sources.values()) {
@@ -153,7 +160,7 @@ final class ListTally {
         return next != null && next.key().equals(key);
     }
 
-    /** Null when no replica has the key: whoever lists it was one once. */
+    /** Merges one key. Returns null if no replica has the key, which means that only former replicas listed it. */
     private Merged merged(String key) {
         ListedKey listed = null;
         String holder = null;

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Completes a write whose key changed replicas or quorums while it was under way: W of the replicas in force must have it before it
- * is acknowledged. A new replica may have asked for the key's range just before the write landed on the old ones.
+ * Completes a write whose key changed replicas or quorums while the write was in flight. W of the current replicas must
+ * have the write before it is acknowledged, because a new replica may have pulled the key's range just before the write
+ * reached the old replicas.
  */
 final class MovedReplicas {
     private final WriteRequest request;
@@ -36,8 +37,10 @@ final class MovedReplicas {
     private boolean reserved;
 
     /**
-     * @param met what the replicas of the earlier layout made of the write
-     * @param layout the one in force
+     * Creates the follow-up without sending anything.
+     *
+     * @param met the write's result under the earlier layout
+     * @param layout the current layout
      */
     MovedReplicas(
             WriteRequest request,
@@ -57,7 +60,11 @@ final class MovedReplicas {
         this.hints = hints;
     }
 
-    /** @param acked the nodes whose earlier acks still count */
+    /**
+     * Sends the record to the current replicas that have not acknowledged it.
+     *
+     * @param acked the nodes whose earlier acknowledgements still count
+     */
     Future<WriteAnswer> start(List<String> acked) {
         tally.replicas().stream().filter(acked::contains).forEach(tally::acked);
         Scheduler.Cancellable deadline =
@@ -70,7 +77,7 @@ final class MovedReplicas {
         return answer.future().onComplete(ended -> deadline.cancel());
     }
 
-    /** See {@link WriteCoordination#leftToPaxos}. */
+    /** Whether a Paxos round may complete the write; see {@link WriteCoordination#leftToPaxos}. */
     boolean isLeftToPaxos() {
         return reserved && request.repeated() == null;
     }

@@ -7,9 +7,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Supplier;
 
-/** Lets pages of lists begin only while there is memory for them, in the order in which they were asked for. Used on one loop. */
+/** A FIFO queue that admits list pages only while there is memory for them. Confined to one event loop. */
 final class PageTurns {
-    /** Pages may take a quarter of what reads of large records may take, for such reads are a part of them. */
+    /** Pages may use a quarter of the memory limit for large reads, since building a page involves such reads. */
     private static final int PART_OF_READS = 4;
 
     private final ReplicationPorts ports;
@@ -21,10 +21,10 @@ final class PageTurns {
     }
 
     /**
-     * Does the work when its turn has come.
+     * Runs the work once the page is admitted.
      *
-     * @param bytes that its page may have
-     * @return fails with OVERLOADED when the deadline comes first
+     * @param bytes the maximum size of the page
+     * @return fails with OVERLOADED if the deadline passes first
      */
     <T> Future<T> take(long bytes, long deadlineNanos, Supplier<Future<T>> work) {
         Promise<T> answer = Promise.promise();

@@ -22,11 +22,12 @@ import io.vertx.core.Promise;
 import java.util.Objects;
 
 /**
- * Prepares the repeat of a plain write, so that it cannot bring back a value that a round has removed.
+ * Prepares the repeat of a plain write, so that the repeat cannot resurrect a value that a Paxos round has removed.
  *
- * <p>The repeat chooses its timestamp first. Then a majority stores that it promises no round up to that timestamp. A replica with a promise
- * refuses, and the repeat runs as a round. Otherwise no round has had a majority yet, and every later one wins over the repeat. A mere read
- * would not do: a take could remove the first attempt's value just after it, under an earlier timestamp.
+ * <p>The repeat first chooses its timestamp. A majority of the replicas then durably records that it will promise no
+ * ballot up to that timestamp. A replica that already has a promise refuses, and the repeat runs as a Paxos round.
+ * Otherwise no round has had a majority yet, and every later round wins over the repeat. A read alone would not
+ * suffice: a take could remove the first attempt's value just after the read, with an earlier timestamp.
  */
 final class PlainRepeat {
     private final ReplicationSettings settings;
@@ -38,9 +39,9 @@ final class PlainRepeat {
     }
 
     /**
-     * Yields the request with a window that begins at its timestamp.
+     * Yields the request with a window that begins at the chosen timestamp.
      *
-     * @return fails with KEY_RESERVED if the write needs a round. Any failure leaves this attempt unapplied
+     * @return fails with KEY_RESERVED if the write needs a Paxos round. Any failure leaves this attempt unapplied
      */
     Future<WriteRequest> prepare(WriteRequest request, Layout asOf) {
         return ports.replicas()
@@ -69,7 +70,7 @@ final class PlainRepeat {
                 : own.latest().max(request.context().timestamp());
         HybridTimestamp chosen =
                 seen.max(window.from()).max(HybridTimestamp.ofMillis(nowMillis)).next();
-        // What is left must still be a valid window, in case the write is forwarded.
+        // The rest of the window must still be a valid window, in case the write is forwarded.
         window.requireOpenAt(HybridTimestamp.of(chosen.millis() + 1, 1));
         if (chosen.millis() - nowMillis > settings.retention().maxSkewMillis()) {
             throw new KvorumException(
@@ -117,7 +118,10 @@ final class PlainRepeat {
                         + " responded");
     }
 
-    /** Whether the store has answered a prepared repeat with this later write, which then goes to the replicas in its place. */
+    /**
+     * Whether the store returned a later write instead of the prepared repeat. That later write then goes to the
+     * replicas in its place.
+     */
     static boolean isReplacedBy(WriteRequest request, Sibling stored) {
         Window timestamps = request.timestamps();
         return timestamps.isExact()
@@ -125,7 +129,10 @@ final class PlainRepeat {
                 && !(stored.timestamp().equals(timestamps.from()) && Objects.equals(stored.value(), request.value()));
     }
 
-    /** What the client is told. */
+    /**
+     * The response for the client. A repeat that a later write replaced is reported as written and immediately
+     * overwritten.
+     */
     WriteAnswer answer(WriteRequest request, WriteAnswer met) {
         if (met.versioned().isReserved()
                 || !isReplacedBy(request, met.versioned().last())) {

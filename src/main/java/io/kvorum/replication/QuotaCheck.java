@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Refuses a client's write that would exceed one of this node's quotas. It runs before any replica has seen the write, so the refusal is
- * definite. Only a write that comes close to a quota pays for it, with a read of its key.
+ * Refuses a client's write that would exceed one of this node's quotas. The check runs before any replica has seen the
+ * write, so the refusal is definite. It costs a read of the key, but only for a write that comes close to a quota.
  */
 final class QuotaCheck {
     private final ReplicationSettings settings;
@@ -38,7 +38,7 @@ final class QuotaCheck {
         this.layout = layout;
     }
 
-    /** Whether the write would exceed a quota if its key were new. If not, it needs no {@link #require}. */
+    /** Whether the write would exceed a quota if its key were new. If not, {@link #require} can be skipped. */
     boolean isNeeded(WriteRequest request) {
         Quotas quotas = ports.replicas().quotas();
         return !quotas.isEmpty()
@@ -60,7 +60,7 @@ final class QuotaCheck {
                 < ports.clock().fastestMillis() - settings.retention().longestRequestMillis();
     }
 
-    /** Caches delete by writing an empty value that has already expired. */
+    /** Whether the write is a cache eviction. Caches delete by writing an empty value that has already expired. */
     private boolean isEviction(WriteRequest request) {
         Expiry expiry = request.expiry();
         return request.value().bytes().length == 0
@@ -69,7 +69,10 @@ final class QuotaCheck {
                 && expiry.millis() <= ports.clock().wallMillis();
     }
 
-    /** Fails with QUOTA_EXCEEDED, or with WRITE_QUORUM_UNAVAILABLE if the key cannot be read. This node's own copy may be stale. */
+    /**
+     * Checks the quota against a quorum read of the key, because this node's own copy may be stale. Fails with
+     * QUOTA_EXCEEDED, or with WRITE_QUORUM_UNAVAILABLE if the key cannot be read.
+     */
     Future<Void> require(WriteRequest request) {
         boolean isRepeat = request.attempt() != null && !request.attempt().first();
         RequestOptions options =
@@ -80,7 +83,8 @@ final class QuotaCheck {
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
                         "Cannot check the quota because the key could not be read. " + failure.getMessage())))
                 .map(seen -> {
-                    // The round answers a repeat from its receipt, if the write since its id was issued was its own.
+                    // If the key was written after the repeat's id was issued, that may have been an earlier attempt.
+                    // The Paxos round then answers the repeat from its receipt.
                     if (!isRepeat || !wasWrittenSince(request.attempt(), seen.versioned())) {
                         requireRoom(request, seen.versioned());
                     }
@@ -94,7 +98,7 @@ final class QuotaCheck {
 
     private void requireRoom(WriteRequest request, Versioned seen) {
         if (!request.holdsFor(AnswerJson.onlyValue(seen))) {
-            // The write will fail its condition, and that is what its client needs to hear.
+            // The write will fail its condition, and the client needs that failure rather than a quota error.
             return;
         }
         long growth = growth(request, replaced(request, seen));
@@ -116,7 +120,10 @@ final class QuotaCheck {
                 .toList();
     }
 
-    /** A lower bound, without the record's metadata. The few digits that an add may gain do not count. */
+    /**
+     * A lower bound of the bytes that the write adds. It ignores the record's metadata, and the few digits that an add
+     * may gain.
+     */
     private static long growth(WriteRequest request, List<Sibling> replaced) {
         long bytes = request.value() == null ? 0 : request.value().bytes().length;
         if (replaced.isEmpty()) {
@@ -139,7 +146,7 @@ final class QuotaCheck {
                 Map.of("prefix", prefix, "usedBytes", usage.usedBytes(), "limitBytes", usage.limitBytes()));
     }
 
-    /** Why deleting keys would not help now; empty if it would. */
+    /** Explains why deleting keys would not free the quota now; empty if it would. */
     private String purgeObstacle() {
         if (!settings.retention().isLimited()) {
             return ". Deleted keys still use some of the quota, because tombstones.keepSeconds is 0";

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * One read under way. R replicas are asked, and another one for each that fails or takes longer than is usual; the client
- * is answered as soon as R have answered. The remaining replicas are asked after that, so that a read brings every replica
- * of its key together, not only those that happened to be asked first.
+ * Coordinates one quorum read. R replicas are asked, plus one more for each replica that fails or takes longer than
+ * usual. The client gets its response as soon as R replicas have responded. The remaining replicas are asked afterward,
+ * so that read repair reaches every replica of the key and not only those that were asked first.
  */
 final class ReadCoordination {
     private final ReadRequest request;
@@ -39,32 +39,35 @@ final class ReadCoordination {
     private final Promise<ReadAnswer> answer = Promise.promise();
     private Scheduler.Cancellable alarm = () -> {};
     private int asked;
-    /** So many of those asked have been judged for being late: once a read each. */
+    /** How many of the asked replicas have been checked for lateness. Each is checked once per read. */
     private int judged;
 
     private int outstanding;
     private boolean decided;
     private boolean repaired;
-    /** Whether many other reads were under way when the first replicas were asked. */
+    /** Whether many other reads were in flight when the first replicas were asked. */
     private boolean crowded;
 
     private BlockingRepair blocking;
-    /** Null but for a monotonic read. */
+    /** Null except for a monotonic read. */
     private ReplicaObserver observer;
-    /** Whether the read ends at once if a round wrote this node's own record. */
+    /** Whether the read ends immediately if a Paxos round wrote this node's own record. */
     private BooleanSupplier yieldsToRounds = () -> false;
-    /** What keeps this node from answering: it says more than that others are down. */
+    /**
+     * The failure of the local replica. It is reported separately, because it is more informative than that peers are
+     * down.
+     */
     private Throwable ownFailure;
 
     private Throwable lastFailure;
     private Replicas.Look own = Replicas.Look.UNKNOWN;
-    /** What was taken of the memory for large reads. */
+    /** The bytes that this read has reserved in {@link LargeReads}. */
     private long taken;
 
-    /** Where it stands in the queue for memory; null while it does not wait. */
+    /** The read's place in the queue for memory; null while it is not waiting. */
     private LargeReads.Turn turn;
 
-    /** What all reads of one coordinator have in common. */
+    /** The state that all reads of one coordinator share. */
     record Shared(ReadRepair repair, HedgeDelay hedgeDelay, LargeReads largeReads, DeferredCalls deferred) {}
 
     ReadCoordination(
@@ -87,13 +90,19 @@ final class ReadCoordination {
                 request.key(), quorum.isJoint() ? quorum : new Quorum(order, required), settings.policy());
     }
 
-    /** Tells the observer of every answer, and has the read repair block whatever the configuration says. */
+    /**
+     * Makes the read monotonic if an observer is given: the observer gets every response, and read repair blocks
+     * regardless of the configuration.
+     */
     ReadCoordination monotonic(ReplicaObserver observerOrNull) {
         observer = observerOrNull;
         return this;
     }
 
-    /** Has the read ask nobody else if a round wrote this node's own record. It then yields that record, which no client may be told. */
+    /**
+     * Makes the read skip the other replicas if a Paxos round wrote this node's own record. The read then yields that
+     * local record, which must not be returned to a client.
+     */
     ReadCoordination yieldingToRounds(BooleanSupplier yields) {
         yieldsToRounds = yields;
         return this;
@@ -110,12 +119,18 @@ final class ReadCoordination {
         return answer.future();
     }
 
-    /** Whether the first round of the key has overtaken the blocking repair. Rounds can then answer any read but a monotonic one. */
+    /**
+     * Whether the key's first Paxos round has overtaken the blocking repair. Paxos can then serve any read except a
+     * monotonic one.
+     */
     boolean isOvertakenByRound() {
         return observer == null && blocking != null && blocking.metPromise();
     }
 
-    /** Whether a replica has refused the blocking repair because this node has left. A member can make that repair. */
+    /**
+     * Whether a replica refused the blocking repair because this node has left the cluster. A member can do that repair
+     * instead.
+     */
     boolean needsRepairByMember() {
         return blocking != null && blocking.isRefused() && !layout.nodes().contains(settings.self());
     }
@@ -124,7 +139,7 @@ final class ReadCoordination {
         request.waits().waitFor(Waits.Cause.DISK);
         ports.replicas()
                 .look(request.key(), maxBytes, order.size() > 1, request.deadlineNanos())
-                // What keeps this node from a look will keep it from answering, and is told then.
+                // A failed local lookup is ignored here: the local fetch will fail for the same reason, and report it.
                 .onComplete(look -> guarded(() -> looked(look)), failure -> guarded(this::ask));
     }
 
@@ -145,12 +160,15 @@ final class ReadCoordination {
             taken = bytes;
             turn = null;
             alarm.cancel();
-            // What this node holds, the others need not send.
+            // Load the local record first, so that replicas with the same record need not send theirs.
             guarded(() -> look(Long.MAX_VALUE));
         });
     }
 
-    /** A promise without its write does not count: the read repair has to spread it, which no look does for this node's own. */
+    /**
+     * Whether a Paxos round wrote the record. A promise without its accepted write does not count: read repair has to
+     * spread that promise, and the read step of Paxos does not spread this node's own.
+     */
     private boolean isWrittenByRound(Record recordOrNull) {
         Versioned state = recordOrNull == null ? Versioned.empty() : recordOrNull.versioned();
         return settings.needsPaxos(state) && state.promised().equals(state.maxTimestamp());
@@ -162,7 +180,8 @@ final class ReadCoordination {
         }
         request.waits().waitFor(Waits.Cause.PEER);
         crowded = shared.deferred().isBusy();
-        // Moves are rare and short, so all replicas are asked then rather than the fewest that meet both quorums.
+        // Moves are rare and short, so during a move all replicas are asked rather than the fewest that meet both
+        // quorums.
         int first = quorum.isJoint() ? order.size() : required;
         for (int i = 0; i < first && !decided; i++) {
             askNext();
@@ -185,7 +204,9 @@ final class ReadCoordination {
         }
     }
 
-    /** Asks as many more replicas as answers are late; those may still come, and then they count. */
+    /**
+     * Hedges the read by asking one more replica for each late response. A late response still counts if it arrives.
+     */
     private void impatient() {
         if (decided) {
             setAlarm(Long.MAX_VALUE);
@@ -226,7 +247,8 @@ final class ReadCoordination {
     }
 
     private void fetch(String node) {
-        // A peer's call gets its own time, not the client's: an impatient client says nothing about the peer's health.
+        // The call gets the peer timeout, not the client's deadline: an impatient client says nothing about the peer's
+        // health.
         long since = ports.clock().nanoTime();
         long until = since + TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis());
         ports.replicas()
@@ -241,7 +263,9 @@ final class ReadCoordination {
                         failure -> guarded(() -> failed(node, failure)));
     }
 
-    /** Ends the request with the bug that a step met: what a callback throws may be heard by nobody. */
+    /**
+     * Runs a step, and fails the request if the step throws. An exception from a callback might otherwise go unnoticed.
+     */
     private void guarded(Runnable step) {
         try {
             step.run();
@@ -289,7 +313,10 @@ final class ReadCoordination {
         repairOnceAllAnswered();
     }
 
-    /** Answers that come after the deadline are held too, so it is the last answer that counts. */
+    /**
+     * Releases the reserved memory after the last response, because responses that arrive after the deadline are held
+     * too.
+     */
     private void leaveOnceAllAnswered() {
         if (decided && outstanding == 0 && taken > 0) {
             long bytes = taken;
@@ -304,7 +331,8 @@ final class ReadCoordination {
         boolean strict = QuorumSpec.isStrict(spec.n(), spec.w(), required);
         ReadAnswer met = new ReadAnswer(
                 request.key(), tally.merged(), new QuorumResult(spec.n(), required, asked, tally.answeredBy(), strict));
-        // A read that need not meet the writes may go back anyway; it must work when fewer than W replicas are left.
+        // Only strict quorums block. Without them a read may go back in time anyway, and must work with fewer than W
+        // replicas left.
         if (strict
                 && (settings.repair() == RepairMode.BLOCKING || observer != null)
                 && !settings.needsPaxos(met.versioned())
@@ -329,7 +357,8 @@ final class ReadCoordination {
         } else {
             complete(met);
         }
-        // Counted as one more, so that answers which come at once do not start the repair before all are asked.
+        // Count one extra call, so that immediate responses do not start the repair before all replicas have been
+        // asked.
         outstanding++;
         while (asked < order.size()) {
             askNext();

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** Decides whom the {@link Coordinator} asks for a read or a list, and when it asks again or leaves the key to Paxos. */
+/**
+ * The {@link Coordinator}'s routing of reads and lists: which nodes to ask, when to ask again, and when to leave a key
+ * to Paxos.
+ */
 final class ReadPath {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -93,8 +96,10 @@ final class ReadPath {
     }
 
     /**
+     * Does a quorum read, and repeats it if the key's replicas change meanwhile.
+     *
      * @param heedsPromises whether a key that turns out to be reserved is read linearizably
-     * @param observer null but for a monotonic read
+     * @param observer null except for a monotonic read
      */
     private Future<ReadAnswer> readFromReplicas(ReadRequest request, boolean heedsPromises, ReplicaObserver observer) {
         Layout asOf = layout.get();
@@ -123,14 +128,17 @@ final class ReadPath {
             if (heedsPromises && settings.needsPaxos(answer.versioned())) {
                 return readReserved(request);
             }
-            // The replicas that answered may be none any more, and newer writes have gone to others.
+            // The nodes that responded may no longer be replicas, in which case newer writes have gone to other nodes.
             return layout.get().hasMoved(request.key(), asOf)
                     ? readFromReplicas(request, heedsPromises, observer)
                     : Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()));
         });
     }
 
-    /** Whether a linearizable read alone will do for a reserved key. With a replica down, the plain read says first whether R can answer. */
+    /**
+     * Whether a linearizable read alone is enough for a reserved key. If a replica is down, the plain read runs first
+     * to show whether R replicas can respond.
+     */
     private boolean canSkipReplicas(ReadRequest request, Quorum quorum) {
         for (String node : quorum.nodes()) {
             if (!ports.replicas().isUp(node)) {
@@ -141,10 +149,11 @@ final class ReadPath {
     }
 
     /**
-     * Replicas take no old value from a node that has left, because it may have been deleted since. During a move the next replicas lack
-     * most old values, so each blocking read at such a node would fail.
+     * Has a member do the blocking repair for this node, which has left the cluster. Replicas refuse old values from a
+     * departed node, because those values may have been deleted since. During a move the next replicas lack most old
+     * values, so every blocking read at such a node would otherwise fail.
      *
-     * @param failure of the read, which stands unless the repair leaves time for another try
+     * @param failure the read's failure, which stands unless the repair succeeds in time for another attempt
      */
     private Future<Void> repairByMember(ReadRequest request, Quorum quorum, Throwable failure) {
         String member = askingOrder(quorum.replicas(), reads.hedgeDelay()).get(0);
@@ -172,7 +181,10 @@ final class ReadPath {
         return reads.largeReads().waiting();
     }
 
-    /** This node first, for it answers soonest; nodes that keep being late after the others, nodes known to be down last. */
+    /**
+     * Orders nodes for asking: this node first because it responds soonest, then healthy peers, slow peers, and peers
+     * known to be down.
+     */
     private List<String> askingOrder(List<String> nodes, HedgeDelay hedgeDelay) {
         List<String> order = new ArrayList<>(nodes.size());
         List<String> slow = new ArrayList<>(0);

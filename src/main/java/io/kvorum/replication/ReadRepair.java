@@ -4,7 +4,7 @@ import io.kvorum.quorum.RepairPlan;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 
-/** Brings stale replicas to the merge that a read computed. */
+/** Read repair: sends the merged record that a read computed to the stale replicas. */
 public final class ReadRepair {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -15,8 +15,8 @@ public final class ReadRepair {
     }
 
     /**
-     * Whether replicas that lack this merge of their states should get it. When nobody has to know of it any more, some have forgotten it,
-     * and the others will.
+     * Whether replicas that lack this merged record should get it. Once a record is no longer needed, some replicas
+     * have purged it and the others will.
      */
     public boolean isWorthwhile(Record mergedOrNull) {
         return mergedOrNull != null
@@ -24,14 +24,17 @@ public final class ReadRepair {
                         .isForgettable(mergedOrNull, ports.clock().wallMillis());
     }
 
-    /** Repairs every stale replica of the plan; nobody waits, and what fails is found again by the next read. */
+    /**
+     * Repairs the plan's stale replicas in the background. If a repair fails, the next read finds the replica stale
+     * again.
+     */
     void run(RepairPlan plan) {
         for (String node : plan.stale()) {
             send(node, plan.merged());
         }
     }
 
-    /** Repairs one replica; completes when it has the merge on disk. */
+    /** Repairs one replica, and completes when the replica has the merged record on disk. */
     public Future<Void> send(String node, Record merged) {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         return ports.replicas().copy(node, merged, until).onComplete(done -> {

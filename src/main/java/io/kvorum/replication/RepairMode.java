@@ -2,11 +2,14 @@ package io.kvorum.replication;
 
 import java.util.Locale;
 
-/** When a read that found stale replicas answers. */
+/** Determines when a read that found stale replicas responds. */
 public enum RepairMode {
-    /** At once; the repair follows. */
+    /** The read responds immediately, and the repair follows. */
     ASYNC,
-    /** Once W replicas hold what it returns, so that later quorum reads never go back; at once when {@code R + W <= N}. */
+    /**
+     * The read responds once W replicas hold its result, so that later quorum reads never go back in time. If {@code R
+     * + W <= N}, it responds immediately.
+     */
     BLOCKING;
 
     /** The name used in configuration: {@code async} or {@code blocking}. */

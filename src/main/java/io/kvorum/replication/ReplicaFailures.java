@@ -4,30 +4,36 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
 
-/** What the failure of a call to a replica says about the next call. */
+/** Classifies failed calls to a replica, to decide what to try next. */
 public final class ReplicaFailures {
     private ReplicaFailures() {}
 
-    /** Whether the same call may succeed at another time: not when the replica refused the record itself. */
+    /** Whether the same call may succeed later. It cannot if the replica refused the record itself. */
     public static boolean mayPass(Throwable failure) {
         return !(failure instanceof KvorumException known)
                 || known.code().retryable()
                 || known.code().outcome() == Outcome.UNKNOWN;
     }
 
-    /** Whether to keep the record for the replica: a clock that is behind will have gone on, or be set right. */
+    /**
+     * Whether to keep a hint for the replica. Clock skew qualifies, because a clock that is behind will advance or be
+     * corrected.
+     */
     public static boolean isForLater(Throwable failure) {
         return mayPass(failure) || is(failure, FailureCode.CLOCK_SKEW);
     }
 
-    /** Whether the replica has no room. It takes other records all the same, and deletes among them may give it some. */
+    /**
+     * Whether the replica is out of memory or disk space. It still accepts other records, and deletes among them may
+     * free space.
+     */
     public static boolean isFull(Throwable failure) {
         return is(failure, FailureCode.MEMORY_FULL) || is(failure, FailureCode.DISK_FULL);
     }
 
     /**
-     * Whether another replica may do what this one could not, without doing it twice. A missing quorum belongs to these: a
-     * replica that cannot reach the others says so while they may well reach each other.
+     * Whether the request may go to another replica without the risk of applying it twice. A missing quorum qualifies,
+     * because one replica may be cut off while the others can still reach each other.
      */
     public static boolean isForAnother(Throwable failure) {
         return failure instanceof KvorumException known
@@ -36,7 +42,7 @@ public final class ReplicaFailures {
                 && known.code() != FailureCode.ID_TOO_OLD;
     }
 
-    /** Whether the replica takes writes of the key from rounds only. */
+    /** Whether the replica has a promise for the key, and accepts writes to it only from Paxos rounds. */
     public static boolean isReserved(Throwable failure) {
         return is(failure, FailureCode.KEY_RESERVED);
     }

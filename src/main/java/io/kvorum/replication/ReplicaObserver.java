@@ -2,9 +2,9 @@ package io.kvorum.replication;
 
 import io.kvorum.version.Record;
 
-/** Hears what each replica says to a read, also after the read has been answered. */
+/** Receives each replica's response to a read, including responses that arrive after the read has completed. */
 public interface ReplicaObserver {
-    /** For a monotonic read whose single answers nobody needs. */
+    /** The observer of a monotonic read whose individual responses are not needed. */
     ReplicaObserver NONE = new ReplicaObserver() {
         @Override
         public void answered(String node, Record recordOrNull) {}
@@ -13,9 +13,9 @@ public interface ReplicaObserver {
         public void failed(String node) {}
     };
 
-    /** The replica holds this; null when it never heard of the key. */
+    /** Reports the replica's record, which is null if the replica does not know the key. */
     void answered(String node, Record recordOrNull);
 
-    /** The replica gives no answer to this read. */
+    /** Reports that the replica will not respond to this read. */
     void failed(String node);
 }

@@ -9,58 +9,62 @@ import io.vertx.core.Future;
 import java.util.Objects;
 
 /**
- * Reads and writes one replica, this node's own included. Nothing here throws: every Future fails with a
- * {@link io.kvorum.failure.KvorumException} whose outcome tells whether the replica may have applied the call, and
- * completes at the latest at the deadline. A Future may be complete already when it is returned.
+ * The port through which a coordinator calls individual replicas, including the local one. No method throws. A future
+ * fails with a {@link io.kvorum.failure.KvorumException} whose outcome tells whether the replica may have applied the
+ * call. Every future completes by the deadline, and may already be complete when it is returned.
  */
 public interface Replicas {
-    /** Gives the write a dot at this node's own storage, which is a replica of the key. */
+    /** Has the local storage assign a dot to the write. This node must be a replica of the key. */
     Future<Minted> mint(WriteRequest request);
 
     /** Merges the record into the node's state; completes when that node has it on disk. */
     Future<Void> store(String node, Record record, long deadlineNanos);
 
-    /** The same for a record that no write waits for any more. If the node refuses it because of a promise, a round follows. */
+    /**
+     * Like {@link #store}, for a record that no write is waiting for. If the node refuses the record because of a
+     * promise, a Paxos round follows.
+     */
     default Future<Void> copy(String node, Record record, long deadlineNanos) {
         return store(node, record, deadlineNanos);
     }
 
     /**
-     * The node's own state of a key, tombstones included; null when it never heard of it.
+     * Fetches the node's own record of a key, including tombstones. Yields null if the node does not know the key.
      *
-     * @param held what the caller holds of the key: a node that holds the same need not send it; null to have it sent
+     * @param held the caller's record of the key, so that a node with the same record need not send it; null to always
+     *     have the record sent
      */
     Future<Record> fetch(String node, String key, Held held, long deadlineNanos);
 
     /**
-     * A look at this node's own state of a key, before other replicas are asked: what a read of it will need.
+     * Looks up the local record of a key before other replicas are asked, which tells a read what it will need.
      *
-     * @param maxBytes a record whose line is longer is left where it is
-     * @param digested whether other nodes will be asked whether they hold the same
-     * @return may always say that it does not know
+     * @param maxBytes a record with a longer encoding is not returned
+     * @param digested whether to compute a digest, by which other nodes can confirm that they hold the same record
+     * @return the result, which an implementation may always leave unknown
      */
     default Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
         return Future.succeededFuture(Look.UNKNOWN);
     }
 
     /**
-     * What a look at this node's own state of a key showed.
+     * The result of a lookup of the local record.
      *
-     * @param known whether the state is known now: then it counts as this node's answer
-     * @param record the state, null when the node never heard of the key
-     * @param digest of the record, null where that is null or no digest was wanted
-     * @param heldBack length of the record's line, when it was left where it is; else 0
+     * @param known whether the local state is known, in which case it counts as this node's response
+     * @param record the local record; null if the node does not know the key
+     * @param digest the record's digest; null if there is no record or no digest was requested
+     * @param heldBack the record's encoded length if it was too long to be returned, otherwise 0
      */
     record Look(boolean known, Record record, RecordDigest digest, long heldBack) {
         public static final Look UNKNOWN = new Look(false, null, null, 0);
 
-        /** What other nodes can be told, null when there is nothing. */
+        /** The record and digest to compare with other nodes; null if there is no digest. */
         public Held held() {
             return digest == null ? null : new Held(record, digest);
         }
     }
 
-    /** A record with its digest, by which another node can say that it holds the same. */
+    /** A record with its digest, by which another node can confirm that it holds the same record. */
     record Held(Record record, RecordDigest digest) {
         public Held {
             Objects.requireNonNull(record, "record");
@@ -69,12 +73,13 @@ public interface Replicas {
     }
 
     /**
-     * For each of the ring's {@link io.kvorum.ring.Sections} 64 bits, which are the same for two nodes that hold the same
-     * records there; null while the node makes them, and is to be asked again.
+     * Fetches a 64-bit digest for each of the ring's {@link io.kvorum.ring.Sections}. Two nodes with the same records
+     * in a section have the same digest for it. Yields null while the node is still computing the digests; the caller
+     * should then ask again.
      */
     Future<long[]> digests(String node, long deadlineNanos);
 
-    /** The node's keys that hold a value, those of which it is no replica any more included. */
+    /** Lists the node's keys that hold a value, including keys that it no longer replicates. */
     Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos);
 
     /** This node's quotas. */
@@ -85,27 +90,36 @@ public interface Replicas {
     /** Lets another node coordinate the write. */
     Future<WriteAnswer> forward(String node, WriteRequest request);
 
-    /** Lets another node read the key, and bring what it finds to W replicas. */
+    /** Has another node read the key and repair the result to W replicas. */
     Future<Void> repair(String node, String key, long deadlineNanos);
 
-    /** Whether a call to the node is worth a try now: false while it is known to be down. */
+    /** Whether a call to the node is worth trying now; false while the node is known to be down. */
     boolean isUp(String node);
 
-    /** Whether the node has been silent for much longer than is usual, so that a write had better go to another one. */
+    /** Whether the node has been unresponsive for much longer than usual, so that a write should go to another node. */
     default boolean suspects(String node) {
         return false;
     }
 
-    /** Whether the node is no longer in the member list. It is not admitted then, but may still answer the calls that it has. */
+    /**
+     * Whether the node is no longer in the member list. Such a node is not {@linkplain #isUp up}, but may still respond
+     * to calls in flight.
+     */
     default boolean hasLeft(String node) {
         return false;
     }
 
-    /** Whether another node has said that it is sick or stopping, while most have not. It may still work, but is the last choice. */
+    /**
+     * Whether a peer has reported that it is sick or stopping, while most have not. The peer may still work, but is the
+     * last choice.
+     */
     default boolean isSick(String node) {
         return false;
     }
 
-    /** Pings a node that may have nothing else to answer soon, so that it is {@linkplain #suspects suspected} if it is silent. */
+    /**
+     * Pings a node that may have no other call to answer soon, so that it becomes {@linkplain #suspects suspected} if
+     * it is unresponsive.
+     */
     default void probe(String node) {}
 }

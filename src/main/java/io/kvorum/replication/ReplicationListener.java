@@ -2,15 +2,15 @@ package io.kvorum.replication;
 
 import java.util.Set;
 
-/** Told of what a coordinator did, for metrics and for tests that count rare paths. Calls must be cheap. */
+/** Receives a coordinator's events, for metrics and for tests that count rare paths. Implementations must be cheap. */
 public interface ReplicationListener {
     /** A read or write ended. */
     void requestEnded(Kind kind, Result result);
 
-    /** A round ended: enough replicas took what it wrote, or too few voted for one of its steps. */
+    /** A Paxos round ended: either enough replicas accepted its write, or too few voted for one of its steps. */
     void roundEnded(boolean written);
 
-    /** Another replica was asked because this one had not answered a read in the usual time. */
+    /** A read was hedged, because the given replica had not responded in the usual time. */
     void hedged(String node);
 
     /** A copy or a fetch that no quorum needs waits for the next call to its replica. */
@@ -22,62 +22,65 @@ public interface ReplicationListener {
     /** A repair did not reach its replica. */
     void repairFailed(String node);
 
-    /** A write went to a replica because this node is none. */
+    /** A write was forwarded to the given replica, because this node is not a replica of the key. */
     void forwarded(String node);
 
-    /** A record that a replica missed was delivered later. */
+    /** A hint was delivered to the replica that had missed the record. */
     void hintsDelivered(String node);
 
-    /** A record that a replica missed was given up, for lack of room; reads or anti-entropy will repair it. */
+    /** A hint was dropped for lack of capacity. Read repair or anti-entropy will bring the replica up to date. */
     void hintDropped(String node);
 
-    /** This node begins to compare the records that it shares with these. */
+    /** Anti-entropy begins to compare the records that this node shares with the given nodes. */
     void comparing(Set<String> nodes);
 
     /**
-     * A comparison ended.
+     * An anti-entropy comparison ended.
      *
-     * @param nodes those with which all was compared; the others failed, and their turn comes again
-     * @param records how many were compared one by one
-     * @param repaired how often one was brought up to date, here or there
+     * @param nodes the nodes with which everything was compared. The others failed, and will be tried again
+     * @param records the number of records that were compared individually
+     * @param repaired the number of repairs, on this node or on its peers
      */
     void compared(Set<String> nodes, long records, long repaired);
 
-    /** A record was removed here, of a key that other nodes are the replicas of now. */
+    /** A local record was removed because this node is no longer a replica of its key. */
     void removed();
 
-    /** All such records were looked at, and so many removed, at least one. */
+    /**
+     * A scan for records that this node no longer replicates ended, and removed the given number of them, at least one.
+     */
     void cleanedUp(long records);
 
-    /** A record was removed here because all that it held had ended, and nothing that it replaced can come back. */
+    /** A local record was purged, because all its values had expired and nothing that it replaced can come back. */
     void forgotten();
 
-    /** So many tombstones were removed from all members, because they had been kept long enough. */
+    /** The given number of tombstones had been kept long enough, and were purged from all members. */
     void purged(int tombstones);
 
     /**
-     * All tombstones that have been kept long enough were looked at.
+     * A scan of all tombstones that have been kept long enough ended.
      *
-     * @param removed how many are gone
-     * @param silent members without whose answer the others stay; empty when all answered
+     * @param removed the number of tombstones that were purged
+     * @param silent the members that did not respond, so that the remaining tombstones stay; empty if all responded
      */
     void purgeEnded(long removed, Set<String> silent);
 
     /**
-     * This node has started on old files, and checks them for purged values.
+     * This node has started on old files, and is checking them for purged values.
      *
-     * @param awaited nodes that hold the check up; empty when it begins
+     * @param awaited the nodes that the check is waiting for; empty when the check begins
      */
     default void checkingOldFiles(Set<String> awaited) {}
 
     /**
      * The check of old files has ended.
      *
-     * @param keptInDoubt values that may have been purged, and stay because too many replicas have lost data to tell
+     * @param keptInDoubt the number of values that may have been purged, but stay because too many replicas have lost
+     *     data to tell
      */
     default void checkedOldFiles(long keptInDoubt) {}
 
-    /** What a request was. */
+    /** The type of a request. */
     enum Kind {
         READ,
         WRITE

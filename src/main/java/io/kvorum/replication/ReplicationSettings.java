@@ -5,14 +5,15 @@ import io.kvorum.version.Versioned;
 import java.util.function.LongSupplier;
 
 /**
- * What a coordinator needs to know of the configuration.
+ * The part of the configuration that a coordinator needs.
  *
  * @param self this node's id
- * @param peerTimeoutMillis the longest that one call to one peer may take
- * @param maxHints records kept in memory for each peer that missed them
- * @param readBytes bytes of memory that reads of large records may take together at present; callable from any thread
+ * @param peerTimeoutMillis the maximum duration of one call to one peer
+ * @param maxHints the maximum number of hints kept in memory for each peer
+ * @param readBytes supplies the bytes of memory that all large reads together may currently use; callable from any
+ *     thread
  * @param retention how long tombstones are kept
- * @param busy when calls are deferred
+ * @param busy the thresholds for deferring calls
  */
 public record ReplicationSettings(
         String self,
@@ -23,7 +24,7 @@ public record ReplicationSettings(
         LongSupplier readBytes,
         Retention retention,
         BusyThresholds busy) {
-    /** With the default thresholds. */
+    /** Creates settings with the default thresholds. */
     public ReplicationSettings(
             String self,
             ConflictPolicy policy,
@@ -35,7 +36,7 @@ public record ReplicationSettings(
         this(self, policy, repair, peerTimeoutMillis, maxHints, readBytes, retention, BusyThresholds.DEFAULT);
     }
 
-    /** Whether only a round can tell what stands of a key in this state. Where siblings are kept, promises mean nothing. */
+    /** Whether only Paxos can determine the value of a key in this state. Siblings mode ignores promises. */
     boolean needsPaxos(Versioned state) {
         return state.isReserved() && policy == ConflictPolicy.LWW;
     }

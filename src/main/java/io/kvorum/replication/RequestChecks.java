@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** What reads and writes both check before an attempt. */
+/** The checks that reads and writes share before an attempt. */
 final class RequestChecks {
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
@@ -41,7 +41,10 @@ final class RequestChecks {
         }
     }
 
-    /** Whether a request that has failed gets another try, because another layout has been elected since it began. */
+    /**
+     * Whether a failed request gets another attempt, because a new layout has been elected since it began and time is
+     * left.
+     */
     boolean mayRetry(Layout asOf, long deadlineNanos) {
         return layout.get().version() != asOf.version() && !ports.isOver(deadlineNanos);
     }

@@ -5,42 +5,48 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 
 /**
- * How long tombstones are kept. One that is gone does not tell any more that its key was deleted, so nothing that it
- * superseded may be left anywhere by then, nor be under way.
+ * The rules for how long tombstones are kept. Once a tombstone is purged, nothing records that its key was deleted. By
+ * then, no value that it superseded may be stored anywhere or be in transit.
  *
- * @param keepMillis age from which a tombstone may be removed; 0 to keep all for ever
- * @param underWayMillis the longest time between the moment that a node reads a record and the one that another has it from
- *     there, clocks that differ included; at most a quarter of {@code keepMillis}
- * @param maxSkewMillis by how much the clocks of two nodes may differ
- * @param longestRequestMillis the longest deadline that a request may name
- * @see <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
+ * @param keepMillis the age from which a tombstone may be purged; 0 to keep all tombstones forever
+ * @param underWayMillis the maximum transit time, from one node reading a record until another node has received it,
+ *     including clock skew. At most a quarter of {@code keepMillis}
+ * @param maxSkewMillis the maximum difference between the clocks of two nodes
+ * @param longestRequestMillis the maximum timeout that a request may specify
+ * @see
+ *     <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
  *     in Cassandra</a>, where time alone decides
  */
 public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis, long longestRequestMillis) {
     /** No tombstone is ever removed. */
     public static final Retention FOR_EVER = new Retention(0, 0, 0, 0);
 
-    /** What is needed until then at the latest nobody has to know of now, whatever clock it goes by. */
+    /**
+     * The latest time that has passed on every node's clock. A record that was needed only until then can be purged.
+     */
     public long forgettableMillis(long wallMillis) {
         return wallMillis - maxSkewMillis;
     }
 
-    /** Whether nobody has to know of the record any more. */
+    /** Whether no node needs the record any more, so that it can be purged. */
     public boolean isForgettable(Record record, long wallMillis) {
         return record.versioned().neededUntilMillis() <= forgettableMillis(wallMillis);
     }
 
-    /** How high a promise floor may be now: every write that this node began below it has passed its deadline. */
+    /** The maximum promise floor at this time. Every write that this node began below it has passed its deadline. */
     public long highestFloorMillis(long wallMillis) {
         return wallMillis - longestRequestMillis;
     }
 
-    /** A write normally reaches a replica within so long after its timestamp, by the replica's clock. */
+    /** How soon after its timestamp a write normally reaches a replica, by the replica's clock. */
     public long timelyMillis() {
         return maxSkewMillis / 2;
     }
 
-    /** The retention of a node that is short of room: only until nothing that a tombstone replaced can be under way. */
+    /**
+     * The retention for a node that is short of space: tombstones are kept only until nothing that they replaced can be
+     * in transit.
+     */
     public Retention shortened() {
         return new Retention(
                 Math.min(keepMillis, timelyMillis() + underWayMillis),
@@ -55,8 +61,9 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     }
 
     /**
-     * Whether the record says nothing but that its key was deleted, or that its values have ended, and was written or promised long enough ago.
-     * Attributes of the key that this build does not know say more, and for how long they are needed only those know who write them.
+     * Whether the record holds only tombstones or expired values, and its last write or promise is old enough for a
+     * purge. A record with key attributes that this build does not know never qualifies, because only the builds that
+     * write them know how long they are needed.
      */
     public boolean hasExpired(Record record, long wallMillis) {
         return isLimited()
@@ -78,20 +85,24 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
                 .isEmpty();
     }
 
-    /** Whether another node may be right that a tombstone of that time has been kept for long enough: clocks differ. */
+    /**
+     * Whether another node may be right that a tombstone from the given time has been kept long enough, allowing for
+     * clock skew.
+     */
     public boolean mayHaveExpired(long deletedMillis, long wallMillis) {
         return isLimited() && wallMillis - deletedMillis >= keepMillis - underWayMillis;
     }
 
-    /** Whether a tombstone that supersedes all of this record may be removed soon. */
+    /** Whether the record is so old that a tombstone that supersedes all of it may be purged soon. */
     public boolean isOld(Record record, long wallMillis) {
         return isOld(record.versioned().maxTimestamp(), wallMillis);
     }
 
     /**
-     * Whether the record holds a value, be it beside younger ones, whose tombstone, if there is one, may be removed soon.
-     * {@link Hints} drop such records, and nobody takes them from a node that has left, unless by asking for its key ranges.
-     * The younger ones cannot go alone: the record's context has seen the old value, and would delete it where it is alive.
+     * Whether the record holds a value so old that its tombstone, if there is one, may be purged soon. Younger siblings
+     * do not change that. {@link Hints} drop such records, and nodes accept them from a departed node only in a
+     * transfer of key ranges. The younger siblings cannot be sent alone: the record's context covers the old value, and
+     * would delete it where it is still live.
      */
     public boolean holdsOldValue(Record record, long wallMillis) {
         return record.versioned().values().stream().anyMatch(value -> isOld(value.timestamp(), wallMillis));

@@ -3,14 +3,16 @@ package io.kvorum.replication;
 import io.kvorum.cluster.Topology;
 import io.kvorum.ring.Ring;
 
-/** The entry class of a folder of this package. It wires its own parts, and passes these calls on to them. */
+/**
+ * The entry point of a subpackage. A subsystem wires up its own parts, and passes these life cycle calls on to them.
+ */
 public interface Subsystem {
-    /** Takes up what a stop interrupted; called once, before this node answers anybody. */
+    /** Resumes work that the last shutdown interrupted. Called once, before this node responds to any request. */
     void start(Topology inForce, Ring ring);
 
     /** Called twice a second. Work that has timers of its own needs no tick. */
     default void tick() {}
 
-    /** Begins nothing new. */
+    /** Stops the subsystem from starting new work. */
     default void stop() {}
 }

@@ -3,8 +3,8 @@ package io.kvorum.replication;
 import io.kvorum.cluster.Topology;
 import io.kvorum.ring.Ring;
 
-/** Hears of changes of the topology. */
+/** A listener for changes of the topology, that is, the member list. */
 public interface TopologyListener {
-    /** Called when {@code after} is in force. */
+    /** Called once {@code after} has taken effect. */
     void changed(Topology after, Ring before, Ring now);
 }

@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One write under way: minted here, sent to all replicas, tallied until the verdict is in. */
+/**
+ * Coordinates one plain write. The local storage assigns its dot, the record goes to all replicas, and their
+ * acknowledgements are tallied until the outcome is decided.
+ */
 final class WriteCoordination {
     private final WriteRequest request;
     private final List<String> replicas;
@@ -74,8 +77,8 @@ final class WriteCoordination {
     }
 
     /**
-     * The write as it was sent, if a replica refused it because the key is reserved and a round may complete it; else null. A change of
-     * the end is never completed: it would bring back the value that it read.
+     * The write as it was sent, if a replica refused it because the key is reserved and a Paxos round may complete it;
+     * otherwise null. Paxos never completes a TTL change, because that would restore the value that the change read.
      */
     Sibling leftToPaxos() {
         return reserved && request.repeated() == null
@@ -102,15 +105,17 @@ final class WriteCoordination {
     }
 
     /**
-     * Whether a later write of the key may bring this one to other replicas: it is minted on top of what is not on disk yet,
-     * and its record holds all siblings. Under last-write-wins it holds only itself.
+     * Whether a later write of the key may carry this write to other replicas. The later write is minted on top of
+     * state that is not on disk yet, and its record holds all siblings. Under last-write-wins, the record holds only
+     * the later write.
      */
     private boolean mayTravelWithOthers() {
         return settings.policy() == ConflictPolicy.SIBLINGS && replicas.size() > 1;
     }
 
     private void send(String node) {
-        // A peer's call gets its own time, not the client's: the write is wanted there even when the client is gone.
+        // The call gets the peer timeout, not the client's deadline: the replica needs the write even if the client is
+        // gone.
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         if (lastFailure == null && spare.contains(node)) {
             copies.defer(node, () -> guarded(() -> store(node, until)));
@@ -125,7 +130,7 @@ final class WriteCoordination {
                 .onComplete(done -> guarded(() -> ended(node, done.cause())));
     }
 
-    /** This node is a replica like the others: what its full disk took back it gets later, as they do. */
+    /** Handles one replica's result. If the local disk was full, this node gets a hint like any other replica. */
     private void ended(String node, Throwable failure) {
         if (failure != null && ReplicaFailures.isForLater(failure)) {
             missedBy.add(node);
@@ -136,7 +141,9 @@ final class WriteCoordination {
         }
     }
 
-    /** Ends the request with the bug that a step met: what a callback throws may be heard by nobody. */
+    /**
+     * Runs a step, and fails the request if the step throws. An exception from a callback might otherwise go unnoticed.
+     */
     private void guarded(Runnable step) {
         try {
             step.run();
@@ -154,7 +161,8 @@ final class WriteCoordination {
             lastFailure = failure instanceof KvorumException known
                     ? known
                     : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure));
-            // A replica that has promised the key may keep the record as a copy, although it does not acknowledge it.
+            // A replica with a promise for the key may keep the record as a copy, although it does not acknowledge the
+            // write.
             reserved |= ReplicaFailures.isReserved(failure);
             maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
         }
@@ -169,7 +177,10 @@ final class WriteCoordination {
         }
     }
 
-    /** Only of a write that may live somewhere: one that every replica refused must never appear after all. */
+    /**
+     * Adds hints for the replicas that missed the write. Call this only if the write may exist somewhere: a write that
+     * every replica refused must never appear later.
+     */
     private void addHints() {
         for (String node : missedBy) {
             hints.add(node, minted.record());
@@ -188,7 +199,7 @@ final class WriteCoordination {
         return minted != null;
     }
 
-    /** The write as it was minted, with the acks so far. */
+    /** The write as it was minted, with the acknowledgements so far. */
     WriteAnswer answer() {
         QuorumResult quorumResult = new QuorumResult(
                 spec.n(),

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Decides when the copies of a write leave. A busy coordinator calls only as many peers at once as W needs, and takes them in turn. The
- * other copies go with the next call to their peers, which with N=3 and W=2 halves the calls. To the rest of the
- * protocol a deferred copy is only a slow message. Used on one loop.
+ * Decides when the copies of a write are sent. A busy coordinator immediately calls only as many peers as W requires,
+ * and rotates among them. The other copies go with the next call to their peers, which halves the calls with N=3 and
+ * W=2. To the rest of the protocol, a deferred copy is just a slow message. Confined to one event loop.
  */
 final class WriteFanOut {
-    /** A write does not rely on a peer that takes so many times as long as another, such as one in a distant zone. */
+    /**
+     * A write does not rely on a peer that is slower than another by more than this factor, such as a peer in a distant
+     * zone.
+     */
     private static final int SLOW = 2;
 
     /** Each sample moves a peer's smoothed time by an eighth of the difference. */
@@ -24,16 +27,16 @@ final class WriteFanOut {
     private final ReplicationPorts ports;
     private final DeferredCalls deferred;
 
-    /** The peers that get a call in this turn of the loop anyway. */
+    /** The peers that get a call in this turn of the event loop anyway. */
     private final List<String> called = new ArrayList<>();
 
-    /** Those of {@link #called} whose next copy is timed. */
+    /** The peers in {@link #called} whose next copy will be timed. */
     private final List<String> untimed = new ArrayList<>();
 
     /** How long each peer usually takes to store a copy. */
     private final Map<String, Long> smoothedNanos = new HashMap<>();
 
-    /** Whether one of {@link #called} is slow, suspected or down. No copy waits then. */
+    /** Whether a peer in {@link #called} is slow, suspected or down, in which case no copy is deferred. */
     private boolean callsAll;
 
     WriteFanOut(String self, int busyWrites, ReplicationPorts ports) {
@@ -42,13 +45,16 @@ final class WriteFanOut {
         this.deferred = new DeferredCalls(ports.scheduler(), busyWrites);
     }
 
-    /** Counts a write until it has its answer. */
+    /** Counts a write as in flight until it completes. */
     void count(Future<?> answer) {
         deferred.requestBegan();
         answer.onComplete(ended -> deferred.requestEnded());
     }
 
-    /** The replicas whose copies of a write may wait. With W=1 none may, or the acknowledged write would be longer on one disk alone. */
+    /**
+     * The replicas whose copies of a write may be deferred. With W=1 there are none, because an acknowledged write
+     * would then stay on a single disk for longer.
+     */
     List<String> spare(Quorum quorum) {
         if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2 || callsAll) {
             return List.of();
@@ -90,7 +96,7 @@ final class WriteFanOut {
         untimed.add(node);
     }
 
-    /** Sends a copy now, behind those that wait for its peer. */
+    /** Sends a copy now, after the deferred copies for the same peer. */
     void send(String node, Supplier<Future<Void>> copy) {
         deferred.send(node);
         Future<Void> stored = copy.get();
@@ -106,7 +112,7 @@ final class WriteFanOut {
         deferred.add(node, copy);
     }
 
-    /** Sends the copies that wait for these peers, because a quorum needs one of them after all. */
+    /** Sends the deferred copies for these peers, because a quorum needs one of them after all. */
     void hurry(List<String> nodes) {
         nodes.forEach(deferred::send);
     }
